@@ -29,7 +29,7 @@ atomix_slow_smoke_test(dev.full.sim_coverage sim_coverage)
 atomix_slow_smoke_test(dev.full.site site DiagramsAndReference)
 set_tests_properties(dev.full.site PROPERTIES SKIP_RETURN_CODE 77)
 
-add_test(NAME dev.workflow COMMAND "${PROJECT_SOURCE_DIR}/build/actionlint/bin/actionlint" .github/workflows/ci.yml
+add_test(NAME dev.workflow COMMAND "${PROJECT_SOURCE_DIR}/build/actionlint/bin/actionlint" .github/workflows/ci.yml examples/shards/github.yml
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}" CONFIGURATIONS Full)
 set_tests_properties(dev.workflow PROPERTIES LABELS workflow TIMEOUT 120)
 

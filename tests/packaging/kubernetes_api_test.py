@@ -19,6 +19,12 @@ class Manifest(ApiServer):
             self.assertNotEqual(done.returncode, 0)
             self.assertIn(message, done.stderr)
 
+    def test_the_job_of_a_search_is_valid(self):
+        """Its pods need ptrace, so they need a namespace without the restricted profile."""
+        self.kubectl("create", "namespace", "search")
+        self.kubectl(*APPLY, "--namespace", "search", "--dry-run=server",
+                     text=(MANIFEST.parents[2] / "examples/shards/kubernetes.yaml").read_text())
+
     def test_pods_claims_and_budget(self):
         self.kubectl(*APPLY, "--dry-run=server", text=INIT_JOB.read_text())
         self.kubectl(*APPLY, text=MANIFESTS)

@@ -12,6 +12,7 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <string>
 #include <utility>
@@ -19,6 +20,24 @@
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {
+namespace {
+
+// Narrows the runs and the files of a campaign to those of one shard.
+absl::StatusOr<testing::shard> take_shard(
+    const std::string& text, testing::options& how, testing::search_options& limits) {
+  testing::shard part;
+  if (absl::Status read = testing::parse_shard("--shard", text, part); !read.ok()) return read;
+  if (limits.runs != 0 && limits.runs < part.count) {
+    return absl::InvalidArgumentError(
+        "--shard needs a seed for each shard: give a longer range of --seeds, or a --budget");
+  }
+  limits.runs = part.share_of(limits.runs);
+  how.directory = std::filesystem::path{how.directory} / testing::directory_of_shard(part);
+  limits.report = how.directory;
+  return part;
+}
+
+}  // namespace
 
 void add_search_options(CLI::App& command, sim_flags& flags) {
   command.add_flag(
@@ -32,6 +51,14 @@ void add_search_options(CLI::App& command, sim_flags& flags) {
           flags.budget,
           "Run seeds for this much real time, and group their failures. Default of --search: 60s")
       ->type_name("TIME");
+  command
+      .add_option(
+          "--shard",
+          flags.shard,
+          "Do a part of the campaign, and keep its results below --out for `atomix sim merge`")
+      ->type_name("I/N")
+      ->needs("--out")
+      ->excludes("--report");
   command.add_option("--json", flags.json_file, "Write the groups of failures to this file")
       ->type_name("FILE");
   command.add_option("--junit", flags.junit_file, "The same as JUnit XML")->type_name("FILE");
@@ -39,7 +66,7 @@ void add_search_options(CLI::App& command, sim_flags& flags) {
 
 bool asks_for_groups(const sim_flags& flags) {
   return flags.search || !flags.budget.empty() || !flags.json_file.empty()
-         || !flags.junit_file.empty();
+         || !flags.junit_file.empty() || !flags.shard.empty();
 }
 
 void apply_flags(const sim_flags& flags, std::optional<seed_range> seeds, testing::options& how) {
@@ -63,7 +90,8 @@ int search_system(
         absl::StrCat(
             flag,
             " is not for campaigns that group their failures. Use it without --search, --budget, "
-            "--json and --junit. For a system, also leave out --reports-max and known failures."));
+            "--shard, --json and --junit. For a system, also leave out --reports-max and known "
+            "failures."));
   }
   testing::search_options limits{
       .runs = seeds ? seeds->size() : 0,
@@ -88,8 +116,14 @@ int search_system(
   apply_flags(flags, seeds, how);
   how.jobs = std::max(1U, flags.jobs);
   how.shrink_runs = flags.shrink_tries;
+  std::optional<testing::shard_identity> shard;
+  if (!flags.shard.empty()) {
+    const auto part = take_shard(flags.shard, how, limits);
+    if (!part.ok()) return refuse_sim(part.status());
+    shard = {*part, identity_of_campaign(flags, command)};
+  }
   const stopwatch watch;
-  const testing::search_result r = testing::run_search(std::move(what.system), how, limits);
+  const testing::search_result r = testing::run_search(std::move(what.system), how, limits, shard);
   const testing::finding problem = r.overall.found.value_or(testing::finding{});
   if (problem.claim == sim::guest_tracing_check)
     return refuse_sim(problem.sentence, exit_internal_error);
@@ -97,7 +131,7 @@ int search_system(
   if (r.ok()) std::cout << verdict_name(checker::verdict::valid) << "\n";
   std::cout << r.text() << absl::StrFormat("  real time: %.1f s\n", watch.seconds());
   std::cout << show_tables(flags, r.overall.sums);
-  if (!flags.report.empty()) std::cout << "report: " << flags.report << "/index.html\n";
+  if (!limits.report.empty()) std::cout << "report: " << limits.report << "/index.html\n";
   return problem.claim == "options" ? exit_internal_error : verdict_code(testing::verdict_of(r));
 }
 

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "tools/sim/commands.hpp"
+#include "tools/sim/merge_command.hpp"
 #include "tools/sim/search_command.hpp"
 #include "tools/sim/sim_text.hpp"
 #include "tools/sim/system_command.hpp"
@@ -92,8 +93,7 @@ int sim_command(
   if (ours) return ours->run(flags, command, seeds);
   return refuse_sim(
       "give --system FILE or --compose FILE. To simulate a cluster of Atomix, install the package "
-      "atomix-server, or "
-      "build the targets atomix and atomix-sim");
+      "atomix-server, or build the targets atomix and atomix-sim");
 }
 
 }  // namespace
@@ -139,7 +139,7 @@ void add_sim_command(CLI::App& app, int& exit_code, const std::optional<built_in
           "--reports-max", flags->reports_max, "Failing seeds of a campaign that get a report")
       ->capture_default_str()
       ->needs("--report");
-  command->add_option("--out", flags->out, "Directory for the files of --shrink")
+  command->add_option("--out", flags->out, "Directory for scenario files and for shards")
       ->capture_default_str();
   command->add_flag("--twice", flags->twice, "Run each seed twice and compare the traces");
   command->add_flag("--trace", flags->trace, "Print the plan of faults and the trace");
@@ -154,7 +154,9 @@ void add_sim_command(CLI::App& app, int& exit_code, const std::optional<built_in
   add_system_options(*command, *flags);
   add_search_options(*command, *flags);
   if (ours) ours->add_options(*command, *flags);
+  add_merge_command(*command, exit_code);
   command->callback([flags, command, ours, &exit_code] {
+    if (!command->get_subcommands().empty()) return;
     if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
     exit_code = sim_command(*flags, *command, ours);
   });

@@ -47,6 +47,7 @@ struct sim_flags {
   bool trace_calls = false;
   bool search = false;
   std::string budget;
+  std::string shard;
   std::string json_file;
   std::string junit_file;
   // Only for our cluster.

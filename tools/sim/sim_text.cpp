@@ -9,9 +9,11 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 
 #include <fstream>
 #include <iostream>
+#include <set>
 #include <sstream>
 
 namespace atomix::tools {
@@ -24,6 +26,13 @@ std::string checksum_of(const char* what, const std::string& path) {
   std::ostringstream text;
   text << file.rdbuf();
   return absl::StrCat(" # ", what, " ", absl::Hex(crc32c(text.str())));
+}
+
+std::string checksums_of_files(const sim_flags& flags) {
+  std::string all = checksum_of("plan", flags.plan);
+  for (const std::string& each : flags.files_of_system())
+    all += checksum_of("system", each);
+  return all;
 }
 
 }  // namespace
@@ -92,11 +101,27 @@ std::string show_tables(const sim_flags& flags, const testing::tally& sums) {
          + (flags.checks ? table("CALLS", "CHECKED OBJECT", sums.checked_calls) : "");
 }
 
+std::string identity_of_campaign(const sim_flags& flags, const CLI::App& command) {
+  const std::set<std::string> of_machine{
+      "--shard",
+      "--out",
+      "--jobs",
+      "--json",
+      "--junit",
+      "--system",
+      "--compose",
+      "--images",
+      "--plan"};
+  std::string text;
+  for (const CLI::Option* const each : command.get_options()) {
+    if (each->count() != 0 && !of_machine.contains(each->get_name()))
+      absl::StrAppend(&text, each->get_name(), " ", absl::StrJoin(each->results(), " "), " ");
+  }
+  return text + checksums_of_files(flags) + checksum_of("program", "/proc/self/exe");
+}
+
 testing::progress_place progress_place_of(
     const sim_flags& flags, seed_range seeds, const std::string& settings) {
-  std::string checksums = checksum_of("plan", flags.plan);
-  for (const std::string& each : flags.files_of_system())
-    checksums += checksum_of("system", each);
   return {
       flags.progress_file,
       absl::StrCat(
@@ -106,7 +131,7 @@ testing::progress_place progress_place_of(
           seeds.last,
           settings,
           flags.twice ? " --twice" : "",
-          checksums)};
+          checksums_of_files(flags))};
 }
 
 }  // namespace atomix::tools

@@ -7,6 +7,8 @@
 #include "sim/run/verdict.hpp"
 #include "sim/testing/campaign/progress_file.hpp"
 
+#include <CLI/CLI.hpp>
+
 #include <chrono>
 #include <string>
 
@@ -34,6 +36,9 @@ void print_trace_line(const std::string& line);
 /// Returns the tables of `--probes` and `--checks` for a system file, if the flags ask for them.
 [[nodiscard]] std::string show_tables(const sim_flags& flags, const testing::tally& sums);
 
+/// Returns what all shards of a campaign have in common, on any machine: the flags that choose its
+/// runs, and checksums of its files and of this program.
+[[nodiscard]] std::string identity_of_campaign(const sim_flags& flags, const CLI::App& command);
 /// Returns where a campaign keeps its progress. `settings` are the flags that all its seeds have in
 /// common, such as " --time 20s".
 [[nodiscard]] testing::progress_place progress_place_of(

@@ -56,16 +56,19 @@ absl::Status read_hang_limit(std::optional<std::uint64_t>& limit_ms) {
 
 absl::Status read_shard(shard& part) {
   const std::string text = text_of_variable("ATOMIX_SHARD");
-  if (text.empty()) return absl::OkStatus();
+  return text.empty() ? absl::OkStatus() : parse_shard("ATOMIX_SHARD", text, part);
+}
+
+}  // namespace
+
+absl::Status parse_shard(const char* setting, const std::string& text, shard& part) {
   const std::vector<std::string> numbers = absl::StrSplit(text, '/');
   const bool is_read = numbers.size() == 2 && absl::SimpleAtoi(numbers[0], &part.number)
                        && absl::SimpleAtoi(numbers[1], &part.count);
   if (is_read && part.number >= 1 && part.number <= part.count) return absl::OkStatus();
   return absl::InvalidArgumentError(
-      "ATOMIX_SHARD is \"" + text + "\". For 16 shards, write 1/16 to 16/16");
+      setting + (" is \"" + text) + "\". For 16 shards, write 1/16 to 16/16");
 }
-
-}  // namespace
 
 absl::StatusOr<environment> read_environment() {
   environment read;

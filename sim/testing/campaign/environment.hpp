@@ -27,6 +27,9 @@ struct shard {
   }
 };
 
+/// Reads a text such as "3/16". Errors: invalid_argument, which names the `setting`.
+[[nodiscard]] absl::Status parse_shard(const char* setting, const std::string& text, shard& part);
+
 struct environment {
   std::optional<std::uint64_t> seed;     ///< ATOMIX_SEED
   std::optional<std::uint64_t> runs;     ///< ATOMIX_RUNS

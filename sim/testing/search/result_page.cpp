@@ -41,7 +41,7 @@ std::string plot_of_places(const search_result& r) {
   constexpr double bottom = 230;
   constexpr double height = 200;
   const search_progress& end = r.progress.back();
-  if (end.known_places == 0) return {};
+  if (end.known_places == 0 || r.progress.size() == 1) return {};
   const auto x_of = [&end](const search_progress& at) {
     return left
            + width * static_cast<double>(at.real_time.count())

@@ -5,10 +5,10 @@
 #include "sim/testing/accidents/progress_watch.hpp"
 #include "sim/testing/campaign/campaign_driver.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
-#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/search/aiming.hpp"
 #include "sim/testing/search/failure_groups.hpp"
 #include "sim/testing/search/result_files.hpp"
+#include "sim/testing/search/search_verdict.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -42,9 +42,14 @@ sim::place_learning learning_of(std::uint64_t run) {
 
 class search_loop {
  public:
-  search_loop(tested_system what, const options& how, const search_options& limits)
+  search_loop(
+      tested_system what,
+      const options& how,
+      const search_options& limits,
+      std::optional<shard_identity> shard)
       : how_(how),
         limits_(limits),
+        shard_(std::move(shard)),
         runs_(std::move(what)),
         where_{std::max<std::size_t>(how.jobs, 1)} {
     where_.hang_limit = hang_limit_of(where_, runs_.about());
@@ -62,6 +67,7 @@ class search_loop {
     groups_.finish();
     found_.groups = groups_.groups();
     give_verdict();
+    require(write_record_of_shard(!is_interrupted() && !has_failed_to_run()));
     require(write_result_files(found_, limits_));
     return std::move(found_);
   }
@@ -88,7 +94,31 @@ class search_loop {
         "the experiment",
         {},
         "Let it run to its end."};
-    return write_result_files(so_far, limits_);
+    absl::Status written = write_result_files(so_far, limits_);
+    written.Update(write_record_of_shard(false));
+    return written;
+  }
+
+  [[nodiscard]] bool has_failed_to_run() const {
+    return !found_.overall.ok() && !found_.overall.is_unknown();
+  }
+
+  [[nodiscard]] absl::Status write_record_of_shard(bool has_ended) const {
+    if (!shard_) return absl::OkStatus();
+    const sim::evidence seen = runs_.evidence_of_drawn(sums_);
+    return write_shard_file(
+        {.identity = *shard_,
+         .name = limits_.name,
+         .aims = limits_.aims,
+         .has_cluster = runs_.about().has_cluster,
+         .has_ended = has_ended,
+         .asks_for_faults = seen.asks_for_faults,
+         .idle_kinds = seen.idle_kinds,
+         .idle_patterns = groups_.warnings(),
+         .sums = sums_,
+         .progress = progress(),
+         .groups = groups_.groups()},
+        how_.directory);
   }
 
   [[nodiscard]] bool is_interrupted() const {
@@ -123,7 +153,8 @@ class search_loop {
     if (limits_.aims && sums_.runs < teachers_of(run))
       return absl::UnavailableError("earlier runs have to end first");
     learn_from(teachers_of(run));
-    sim::scenario& what = running_[run] = runs_.draw(how_.seed + run);
+    sim::scenario& what = running_[run] =
+        runs_.draw(how_.seed + (shard_ ? shard_->part.position_of(run) : run));
     if (limits_.aims)
       what = with_aimed_faults(std::move(what), atlas_, {runs_.kinds(), runs_.has_plan()});
     return absl::OkStatus();
@@ -196,33 +227,27 @@ class search_loop {
 
   void give_verdict() {
     result& all = found_.overall;
+    groups_.excuse_assertions(sums_);
+    if (has_used_budget() && sums_.runs < limits_.runs) {
+      sums_.warnings.insert(
+          absl::StrCat("the budget was used up after ", sums_.runs, " of ", limits_.runs, " runs"));
+    }
     all.sums = static_cast<const tally&>(sums_);
     all.runs = sums_.runs;
     all.inconclusive = sums_.inconclusive;
-    groups_.excuse_assertions(all.sums);
-    for (const std::string& text : groups_.warnings())
-      all.sums.warnings.insert(text);
+    all.sums.warnings.insert_range(groups_.warnings());
     if (is_interrupted()) all.sums.warnings.insert("the search was interrupted");
-    if (has_used_budget() && sums_.runs < limits_.runs) {
-      all.sums.warnings.insert(
-          absl::StrCat("the budget was used up after ", sums_.runs, " of ", limits_.runs, " runs"));
-    }
     sim::evidence seen = runs_.evidence_of_drawn(sums_);
     seen.is_interrupted = is_interrupted();
-    for (const failure_group& each : found_.groups)
-      seen.known += each.is_known ? each.runs : 0;
-    if (limits_.aims) seen.doubt = sums_.doubt;  // a seed does not name an aimed run
-    if (limits_.aims && atlas_.known_count() == 0) {
-      seen.gaps.push_back(
-          {"the search has found no place to aim at",
-           "It needs a role with faults, whose command has several threads, writes files or prints "
-           "lines after it is ready."});
-    }
-    judge(all, std::move(seen), extent::campaign);
+    judge_search(
+        found_,
+        std::move(seen),
+        {limits_.aims, sums_.doubt, shard_ ? extent::part : extent::campaign});
   }
 
   const options& how_;
   const search_options& limits_;
+  const std::optional<shard_identity> shard_;
   const real_stopwatch watch_;
   const fork_turn turn_{true};
   const progress_watch progress_{"0 runs, preparing the first ones"};
@@ -239,8 +264,12 @@ class search_loop {
 
 }  // namespace
 
-search_result run_search(tested_system what, const options& how, const search_options& limits) {
-  return search_loop{std::move(what), how, limits}.take();
+search_result run_search(
+    tested_system what,
+    const options& how,
+    const search_options& limits,
+    const std::optional<shard_identity>& shard) {
+  return search_loop{std::move(what), how, limits, shard}.take();
 }
 
 }  // namespace atomix::testing

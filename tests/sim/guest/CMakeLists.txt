@@ -13,7 +13,7 @@ foreach(program guest_program deep_bugs)
   target_link_options(${program} PRIVATE -fno-sanitize=all)
 endforeach()
 
-foreach(theme campaign_options kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots compose templates workloads examples search search_results)
+foreach(theme campaign_options kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots compose templates workloads examples search search_results shards)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>")
@@ -22,6 +22,8 @@ add_test(NAME guest.campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/ex
 set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_SEEDS=400")
 add_test(NAME guest.compose_example COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/shop_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.compose_example PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>")
+add_test(NAME guest.slurm COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/slurm_test.py" CONFIGURATIONS Full)
+set_tests_properties(guest.slurm PROPERTIES LABELS "e2e;scripts" TIMEOUT 900 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>")
 add_test(NAME guest.deaths_of_java COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/deaths_test.py" -k java CONFIGURATIONS Full)
 set_tests_properties(guest.deaths_of_java PROPERTIES LABELS "e2e;scripts" TIMEOUT 900
                                                      ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_FULL=1")
