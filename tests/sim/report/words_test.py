@@ -9,7 +9,7 @@ SIM = pathlib.Path(__file__).resolve().parents[3] / "sim"
 WORDS = (SIM / "report/page/words.js").read_text()
 # Checks are named where they object: the first text of a finding or a violation, or a constant `..._check`.
 NAMED = re.compile(
-    r'(?:\b(?:add|object|add_state|check|report)\(|(?<![.>])\bfail(?:_for)?\(|\bviolation_by_call\(\s*book_,|\bviolation_by_replicas\(|\bhistory_violation(?: o)?|(?<!gaps\.)\bpush_back\(|_check =)'
+    r'(?:\b(?:add|object|add_state|check|report)\(|(?<![.>])\bfail(?:_for)?\(|\bviolation_by_call\(\s*book_,|\bviolation_by_replicas\(|\bhistory_violation(?: o)?|(?<!gaps\.)(?<!gaps_\.)\bpush_back\(|_check =)'
     r'\s*(?:atomic \? )?\{?\s*"([a-z][a-z ,-]*)"(?: : "([a-z]+)")?[,;]')
 
 
