@@ -8,11 +8,16 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
 namespace atomix::sim {
 namespace {
+
+// Without an ending, the process is paused.
+constexpr std::array<std::optional<ending>, 3> process_endings{
+    std::nullopt, ending::power_loss, ending::killed};
 
 bool appends_a_command(const raft::effects& out) {
   return std::ranges::any_of(
@@ -125,33 +130,16 @@ void leader_hunt::hunt_replica(
 }
 
 void leader_hunt::strike_leader(const fault& one) {
-  switch (rng_.below(8)) {
-    case 0:
-      return strike_process(one, std::nullopt);
-    case 1:
-      return strike_process(one, ending::power_loss);
-    case 2:
-      return strike_process(one, ending::killed);
-    case 3:
-      return actions_.harm_replica(one, fault_kind::full_disk);
-    case 4:
-      return actions_.harm_replica(one, fault_kind::slow_disk);
-    default:
-      return cut_off(one);
-  }
+  const std::uint64_t way = rng_.below(8);
+  if (way < 3) return strike_process(one, process_endings.at(way));
+  if (way >= 5) return cut_off(one);
+  actions_.harm_replica(one, way == 3 ? fault_kind::full_disk : fault_kind::slow_disk);
 }
 
 void leader_hunt::strike_candidate(const fault& one) {
-  switch (rng_.below(6)) {
-    case 0:
-      return strike_process(one, std::nullopt);
-    case 1:
-      return strike_process(one, ending::power_loss);
-    case 2:
-      return cut_off(one);
-    default:
-      return slow_down_voters(one);
-  }
+  const std::uint64_t way = rng_.below(6);
+  if (way < 2) return strike_process(one, process_endings.at(way));
+  way == 2 ? cut_off(one) : slow_down_voters(one);
 }
 
 /// Strikes between two steps: at once, or after some of the target's messages have arrived.
