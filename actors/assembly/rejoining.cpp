@@ -17,7 +17,9 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
 
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 namespace {
@@ -113,7 +115,14 @@ absl::Status applicant::record_admission() const {
   raft::release_reserve(*files_, directory_);
   cluster_note admitted = known_;
   admitted.is_admitted = true;
-  return member_notes{*files_, directory_, uuid_}.write(note::cluster, admitted.values());
+  const member_notes notes{*files_, directory_, uuid_};
+  absl::Status written = notes.write(note::cluster, admitted.values());
+  if (!absl::IsResourceExhausted(written)) return written;
+  // The old files go next anyway. After a crash, a start notices that it lacks a snapshot.
+  const auto names = files_->list(directory_).value_or(std::vector<std::string>{});
+  for (const index_t each : raft::snapshots_among(names))
+    files_->remove(absl::StrCat(directory_, "/", raft::snapshot_name(each))).IgnoreError();
+  return notes.write(note::cluster, admitted.values());
 }
 
 absl::StatusOr<bool> finish_admission(raft::file_system& files, raft::log_options options) {
