@@ -26,7 +26,9 @@ space_watch::decision space_watch::decide(situation now, time_point at) {
     is_checking_ = !verdict.needs_snapshot;
   }
   const bool makes_room = (next.takes_snapshot || now.is_taking) && !is_checking_;
-  next.on_disk.may_grow = makes_room || next.trims;
+  // On a disk that stays full, one snapshot may follow the other. Commands must not wait for all.
+  if (verdict.on_disk.bytes >= now.facts.margin_bytes / 4) snapshots_without_room_ = 0;
+  next.on_disk.may_grow = (makes_room && snapshots_without_room_ < 2) || next.trims;
   next.in_quota.may_grow = makes_room && now.facts.counted_bytes() <= now.facts.quota_bytes;
   const bool has_plenty = std::min(verdict.on_disk.bytes, verdict.in_quota.bytes) > 1U << 30U;
   next.next_look = milliseconds{has_plenty ? 2'000 : 100};
@@ -39,6 +41,7 @@ void space_watch::on_snapshot(bool is_taken, time_point at) {
   const auto took = began_ == time_point{} ? time_point::duration{} : at - began_;
   began_ = {};
   is_checking_ = false;
+  ++snapshots_without_room_;
   check_after_changes_ = at + std::max<time_point::duration>(2 * took, 500ms);
   check_anyway_ = at + std::max<time_point::duration>(20 * took, 30s);
   if (!is_taken) retry_at_ = at + std::max<time_point::duration>(2 * took, 1s);

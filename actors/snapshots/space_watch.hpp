@@ -5,6 +5,7 @@
 #include "actors/rules/space_rules.hpp"
 
 #include <chrono>
+#include <cstdint>
 
 namespace atomix::actors {
 
@@ -38,6 +39,7 @@ class space_watch {
   bool is_disk_short_ = false;
   // A snapshot checks whether deletions have made room; commands do not wait for it.
   bool is_checking_ = false;
+  std::uint64_t snapshots_without_room_ = 0;  // that have ended since the disk last had room
   time_point began_;  // the start of the last snapshot that this class asked for
   time_point check_after_changes_;
   time_point check_anyway_;

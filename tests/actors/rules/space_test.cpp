@@ -2,6 +2,7 @@
 // How much room a member reports, and what the leader accepts by these reports.
 #include "actors/gateway/space_budget.hpp"
 #include "actors/rules/space_rules.hpp"
+#include "actors/snapshots/space_watch.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,6 +10,25 @@ namespace atomix::actors {
 namespace {
 
 using room_verdict = space_budget::verdict;
+
+TEST(space_watch, commands_wait_for_only_two_snapshots_that_make_no_room) {
+  space_watch watch;
+  space_watch::situation now{.can_snapshot = true};
+  now.facts = {
+      .free_bytes = 1'000, .margin_bytes = 400, .snapshot_bytes = 1'000, .grown_bytes = 100};
+  const auto waits_for_next_snapshot = [&] {
+    const space_watch::decision next = watch.decide(now, {});
+    EXPECT_TRUE(next.takes_snapshot);
+    watch.on_snapshot(true, {});
+    return next.on_disk.may_grow;
+  };
+  EXPECT_TRUE(waits_for_next_snapshot());
+  EXPECT_TRUE(waits_for_next_snapshot());
+  EXPECT_FALSE(waits_for_next_snapshot());
+  now.facts.free_bytes = 4'000;
+  now.facts.grown_bytes = 1'000;
+  EXPECT_TRUE(waits_for_next_snapshot()) << "there has been room meanwhile";
+}
 
 TEST(space_rules, the_disk_must_hold_the_log_and_the_next_snapshot) {
   const space_verdict found = judge_space(
