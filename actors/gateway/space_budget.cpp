@@ -30,7 +30,11 @@ void space_budget::note_disk(
   std::ranges::stable_sort(all, std::greater{}, [](const limit& each) {
     return std::pair{each.room.bytes, each.room.may_grow};
   });
+  const std::uint64_t before = disks_.room.bytes;
   disks_ = all.empty() ? limit{} : all[std::min(voters_.size() / 2, all.size() - 1)];
+  if (!disks_.room.may_grow) return gains_.clear();
+  if (disks_.room.bytes > before) gains_.push_back(disks_.room.bytes);
+  if (gains_.size() > gains_max) gains_.pop_front();
 }
 
 void space_budget::note_quota(const quota_room& measured, std::uint64_t in_flight) {
@@ -45,7 +49,9 @@ space_budget::verdict space_budget::judge(std::uint64_t bytes) const {
     return bytes > by.room.bytes && !by.room.may_grow;
   };
   if (is_exceeded(quota_)) return verdict::above_quota;
-  return is_exceeded(disks_) ? verdict::disks_are_full : verdict::must_wait;
+  // Small commands may use up each gain, and so keep the members taking snapshots.
+  const bool never_fits = gains_.size() == gains_max && bytes > std::ranges::max(gains_);
+  return is_exceeded(disks_) || never_fits ? verdict::disks_are_full : verdict::must_wait;
 }
 
 }  // namespace atomix::actors

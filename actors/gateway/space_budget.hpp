@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <set>
 
@@ -53,6 +54,9 @@ class space_budget {
   std::set<node_id> absent_;
   std::map<node_id, limit> members_;  // the members that have reported recently
   limit disks_;                       // the limit of the member that completes a majority
+  static constexpr std::size_t gains_max = 4;
+  std::deque<std::uint64_t>
+      gains_;  // the room on the disks after its last rises, while it may grow
   limit quota_;
   std::uint64_t quota_in_force_ = 0;
   std::uint64_t spent_ = 0;

@@ -11,6 +11,19 @@ namespace {
 
 using room_verdict = space_budget::verdict;
 
+TEST(space_budget, a_command_waits_only_while_snapshots_could_make_room_for_it) {
+  space_budget budget;
+  budget.use_voters({node_id{1}});
+  for (int snapshots = 0; snapshots < 4; ++snapshots) {
+    budget.note_disk(node_id{1}, {0, true}, 0, 0);
+    EXPECT_EQ(budget.judge(9'000), room_verdict::must_wait);
+    budget.note_disk(node_id{1}, {2'000, true}, 0, 0);
+  }
+  budget.note_disk(node_id{1}, {0, true}, 0, 0);
+  EXPECT_EQ(budget.judge(9'000), room_verdict::disks_are_full);
+  EXPECT_EQ(budget.judge(1'000), room_verdict::must_wait);
+}
+
 TEST(space_watch, commands_wait_for_only_two_snapshots_that_make_no_room) {
   space_watch watch;
   space_watch::situation now{.can_snapshot = true};
