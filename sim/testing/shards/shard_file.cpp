@@ -135,7 +135,7 @@ absl::Status write_shard_file(const shard_record& record, const std::filesystem:
 absl::StatusOr<shard_record> read_shard_file(const std::filesystem::path& directory) {
   std::ifstream file{directory / name_of_shard_file};
   if (!file) return absl::NotFoundError(absl::StrCat("has no ", name_of_shard_file));
-  const auto damaged = absl::DataLossError(
+  absl::Status damaged = absl::DataLossError(
       absl::StrCat("has a ", name_of_shard_file, " that is damaged, or of another version"));
   try {
     const json j = json::parse(file);
