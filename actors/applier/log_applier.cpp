@@ -75,7 +75,7 @@ void log_applier::plan_run() {
     clock_.push_back(at);
     reached_.id = entry.id;
     reached_.time = entry.time;
-    bytes_applied_ += raft::log_view::cost(entry);
+    bytes_of_run_ += raft::log_view::cost(entry);
     if (entry.kind == raft::entry_kind::term_start) tables_->sessions.grant_grace(at.time);
     for (const session_id expired : tables_->sessions.advance(by_last_time ? last_time : at.time))
       end_session({expired, false, true}, at.index);
@@ -261,6 +261,7 @@ finished_run log_applier::finish_run(const replica_role& role) {
   deletions_.clear();
   retires_revisions_ = false;
   done.output.costs = budget_.end_run(reached_.time.value());
+  bytes_applied_ += std::exchange(bytes_of_run_, 0);
   done.output.bytes_applied = bytes_applied_;
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");

@@ -107,6 +107,7 @@ class log_applier {
   [[nodiscard]] const raft::log_start& reached() const { return reached_; }
   /// See `commit_context::used_revision`. It is replicated state.
   [[nodiscard]] std::uint64_t used_revision() const { return revisions_.used(); }
+  /// The size of the entries up to `applied`, since the start.
   [[nodiscard]] std::uint64_t bytes_applied() const { return bytes_applied_; }
   [[nodiscard]] const resources::session_table& sessions() const { return tables_->sessions; }
   [[nodiscard]] const resources::directory& directory() const { return tables_->directory; }
@@ -177,6 +178,7 @@ class log_applier {
   index_t changed_;
   index_t loaded_;
   std::uint64_t bytes_applied_ = 0;
+  std::uint64_t bytes_of_run_ = 0;
   kept_revisions revisions_{planner_.registry()};
   bool snapshots_are_on_ = false;
   bool tells_of_deletions_ = false;

@@ -89,6 +89,13 @@ TEST_F(applied_log, a_run_has_few_commands_of_a_kind_whose_cost_is_unknown) {
   EXPECT_EQ(finish().replies.size(), 3U);
 }
 
+TEST_F(applied_log, the_applied_bytes_are_those_of_the_applied_index) {
+  const std::uint64_t before = state.bytes_applied();
+  plan({addition("a")});
+  EXPECT_EQ(state.bytes_applied(), before);
+  EXPECT_GT(finish().bytes_applied, before);
+}
+
 TEST_F(applied_log, replies_of_several_resources_are_joined_in_log_order) {
   apply({addition("a")});  // now the others fit into one run
   numbers sequences;
