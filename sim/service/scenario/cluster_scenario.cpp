@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/scenario/cluster_scenario.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include <algorithm>
 #include <optional>
 
@@ -39,6 +41,12 @@ fault_free_window fault_free_window_until(const scenario& s, sim_time now) {
     if (f.lasting) quiet.blow = std::min(quiet.blow, f.start);
   // Clients that were told of few replicas must have had time to learn of the others.
   if (settings.untold != 0 && quiet.blow < quiet.begin) return {};
+  // A member with a new disk waits until the forgotten connections of its old process time out.
+  if (quiet.blow < quiet.end && s.faults.has(fault_kind::firewall)
+      && (s.faults.has(fault_kind::restored_backup) || s.faults.has(fault_kind::recovered_disk))) {
+    count_exempt(conditional::fault_free_window);
+    quiet.end = quiet.blow;
+  }
   return quiet;
 }
 
