@@ -176,10 +176,18 @@ void file_tree::rename(const std::string& from, const std::string& to) {
   if (replaced) check_replaceable(to, S_ISDIR(moved.mode));
   static_cast<void>(volume_to_change(from));
   volume_to_change(to).rename(from, to);
+  follow_rename(from, to);
+}
+
+bool file_tree::follow_rename(const std::string& from, const std::string& to) {
+  bool has_moved = false;
   for (const std::weak_ptr<std::string>& each : held_) {
     const std::shared_ptr<std::string> path = each.lock();
-    if (path != nullptr && is_within(*path, from)) path->replace(0, from.size(), to);
+    if (path == nullptr || !is_within(*path, from)) continue;
+    path->replace(0, from.size(), to);
+    has_moved = true;
   }
+  return has_moved;
 }
 
 void file_tree::link(const std::string& existing, const std::string& added) {

@@ -42,6 +42,8 @@ class file_tree {
   [[nodiscard]] volume& volume_of(const std::string& path) const;
   /// Returns a path that follows the renames of the directory.
   [[nodiscard]] std::shared_ptr<const std::string> hold_directory(const std::string& path);
+  /// Changes the held paths after a rename. Returns whether there was one to change.
+  bool follow_rename(const std::string& from, const std::string& to);
 
   [[nodiscard]] std::shared_ptr<open_file> open(const std::string& path, int flags, mode_t rights);
   void create(const std::string& path, mode_t mode, const std::string& target = {});

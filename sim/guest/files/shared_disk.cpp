@@ -45,6 +45,7 @@ void shared_disk::note_last_user() {
 
 void shared_disk::use_by(const disk_user& user, moment time_of_day) {
   note_last_user();
+  nameless_.complete_syncs();
   user_ = &user;
   running_node_ = user.node;
   clock_.set_day_ahead(time_of_day);
@@ -55,14 +56,16 @@ void shared_disk::sync() {
   sync_disk(media_);
 }
 
-// A file that another node has mapped, or that has no name, cannot be opened again as it was.
 bool shared_disk::cut_power_of(const disk_user& user) {
   note_last_user();
   if (last_user_ != user.node) return false;
   std::erase_if(files_->in_use, [](const auto& each) { return each.second.expired(); });
   const std::map<std::uint64_t, std::string> before = paths_by_inode(media_);
-  for (const auto& [inode, file] : files_->in_use)
-    if (file.lock()->is_mapped() || !before.contains(inode)) return false;
+  for (const auto& [inode, file] : files_->in_use) {
+    if (!before.contains(inode)) file.lock()->move_to(nameless_);
+    file.lock()->sync_if_mapped();
+  }
+  media_.complete_syncs();
   user_ = &user;
   journal_.commit_if_due(media_, user.time_of_run());
   sync_disk(media_, last_change_of_others_);

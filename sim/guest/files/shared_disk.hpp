@@ -53,6 +53,7 @@ class shared_disk {
 
   std::string directory_;
   sim::disk media_;
+  sim::disk nameless_{prng{0}};  // the removed files that were open at a crash
   sim::journal_timer journal_;
   guest_clock clock_;  // that of the user
   kernel_rules rules_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/stored_file.hpp"
 
+#include "sim/guest/files/disk_trees.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -84,6 +86,20 @@ stored_file::stored_file(disk_access& disk, const std::string& path, const sim::
 // NOLINTNEXTLINE(bugprone-exception-escape): the image is in memory, and can always be read
 stored_file::~stored_file() {
   save_dirty_pages();
+}
+
+void stored_file::sync_if_mapped() {
+  if (!image_) return;
+  save_dirty_pages();
+  direct_->sync().IgnoreError();
+}
+
+void stored_file::move_to(sim::disk& other) {
+  const std::string path = "/nameless";
+  disk_.check(store_file(other, path, {}, direct_->read(0, to_size(size())).value()));
+  direct_ = open_on(disk_, other, path);
+  calls_ = open_on(disk_, other, path);
+  disk_.check(other.remove(path));
 }
 
 void stored_file::reopen(const std::string& path) {

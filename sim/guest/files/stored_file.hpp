@@ -55,8 +55,11 @@ class stored_file final : public memory_object, public std::enable_shared_from_t
   [[nodiscard]] word write(word offset, std::string_view bytes);
   void truncate(word size);
   void change(const status_change& what);
-  [[nodiscard]] bool is_mapped() const { return image_.has_value(); }
-  /// For a file that has outlived a crash of its disk. Requires: it is not mapped.
+  /// Makes all of a mapped file durable, because guests may have seen any change of it.
+  void sync_if_mapped();
+  /// Moves a file without a name to another disk, where it outlives a crash of its own.
+  void move_to(sim::disk& other);
+  /// For a file that has outlived a crash of its disk.
   void reopen(const std::string& path);
   void set_links(std::uint64_t count) { links_ = count; }
   [[nodiscard]] std::uint64_t failed_syncs() const { return failed_syncs_; }

@@ -45,6 +45,12 @@ class open_stored_file final : public regular_file {
 
 }  // namespace
 
+stored_volume::stored_volume(std::shared_ptr<stored_disk> disk, volume_place place)
+    : files_(std::move(disk)), place_(std::move(place)) {
+  std::erase_if(files_->followers, [](const auto& each) { return each.expired(); });
+  if (place_.follower != nullptr) files_->followers.push_back(place_.follower);
+}
+
 sim::file_facts stored_volume::facts_of(const std::string& path) {
   std::optional<sim::file_facts> found = disk_.look_up(on_disk(path));
   require(found.has_value(), ENOENT);
@@ -113,6 +119,12 @@ void stored_volume::rename(const std::string& from, const std::string& to) {
   before_change(from, 0);
   before_change(to, -1);
   disk_.check(disk_.calls.rename(on_disk(from), on_disk(to)));
+  for (const auto& each : files_->followers) {
+    const std::shared_ptr<const rename_follower> other = each.lock();
+    // A node that has followed has seen the rename, so no crash may undo it.
+    if (other != nullptr && other != place_.follower && (*other)(on_disk(from), on_disk(to)))
+      sync_disk(disk_.direct);
+  }
 }
 
 void stored_volume::link(const std::string& existing, const std::string& added) {

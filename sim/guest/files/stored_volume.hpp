@@ -7,6 +7,7 @@
 #include "sim/guest/files/volume.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,10 +17,14 @@
 
 namespace atomix::guest {
 
+/// Gets the old and the new path on the disk. Returns whether a process is in that directory.
+using rename_follower = std::function<bool(const std::string&, const std::string&)>;
+
 /// The files of one disk that are open or mapped. All volumes on that disk share them.
 struct stored_disk {
   disk_access access;
-  std::map<std::uint64_t, std::weak_ptr<stored_file>> in_use = {};  ///< by inode number
+  std::map<std::uint64_t, std::weak_ptr<stored_file>> in_use = {};   ///< by inode number
+  std::vector<std::weak_ptr<const rename_follower>> followers = {};  ///< of its volumes
 };
 
 /// Where a volume lies, if its paths are not those of its disk.
@@ -27,14 +32,15 @@ struct volume_place {
   std::string top;        ///< as guests see it
   std::string directory;  ///< on the disk
   bool is_writable = true;
+  /// Is told of the renames in other volumes on the disk. May be null.
+  std::shared_ptr<const rename_follower> follower = {};
 };
 
 class stored_volume final : public volume {
  public:
   explicit stored_volume(const disk_access& disk)
       : stored_volume(std::make_shared<stored_disk>(disk), {}) {}
-  stored_volume(std::shared_ptr<stored_disk> disk, volume_place place)
-      : files_(std::move(disk)), place_(std::move(place)) {}
+  stored_volume(std::shared_ptr<stored_disk> disk, volume_place place);
 
   std::optional<file_status> status(const std::string& path) override;
   std::string link_target(const std::string& path) override;

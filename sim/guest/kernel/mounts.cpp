@@ -38,8 +38,13 @@ std::shared_ptr<volume> volume_for(
   if (!mount.shared.empty()) {
     shared_disk& disk = *node.shared_volumes.emplace_back(&node.setup.shared->of(mount.shared));
     disk.use_by(node.setup.user_of_shared, node.clock.time_of_day());
+    const auto follower = std::make_shared<const rename_follower>(
+        [&tree = node.tree, path, top = disk.directory().size()](
+            const std::string& from, const std::string& to) {
+          return tree.follow_rename(path + from.substr(top), path + to.substr(top));
+        });
     changes = std::make_shared<stored_volume>(
-        disk.files(), volume_place{path, disk.directory(), mount.is_writable});
+        disk.files(), volume_place{path, disk.directory(), mount.is_writable, follower});
   }
   if (!mount.is_bound) return changes;
   return std::make_shared<overlay_volume>(path, node.host, std::move(changes));
