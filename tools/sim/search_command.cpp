@@ -120,7 +120,7 @@ int search_system(
   if (!flags.shard.empty()) {
     const auto part = take_shard(flags.shard, how, limits);
     if (!part.ok()) return refuse_sim(part.status());
-    shard = {*part, identity_of_campaign(flags, command)};
+    shard = {*part, identity_of_campaign(flags, command, what.identity)};
   }
   const stopwatch watch;
   const testing::search_result r = testing::run_search(std::move(what.system), how, limits, shard);

@@ -20,6 +20,7 @@ struct searched_system {
   testing::options how;  ///< its time, sizes, faults and disk
   std::string name;
   std::vector<std::string> known = {};  ///< see `testing::search_options`
+  std::string identity = {};            ///< see `system_file`
 };
 
 /// Requires: `command` has the option `--system`.

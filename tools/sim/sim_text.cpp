@@ -28,11 +28,9 @@ std::string checksum_of(const char* what, const std::string& path) {
   return absl::StrCat(" # ", what, " ", absl::Hex(crc32c(text.str())));
 }
 
-std::string checksums_of_files(const sim_flags& flags) {
-  std::string all = checksum_of("plan", flags.plan);
-  for (const std::string& each : flags.files_of_system())
-    all += checksum_of("system", each);
-  return all;
+std::string checksums_of_input(const sim_flags& flags, const std::string& system) {
+  return checksum_of("plan", flags.plan)
+         + (system.empty() ? "" : absl::StrCat(" # system ", absl::Hex(crc32c(system))));
 }
 
 }  // namespace
@@ -101,7 +99,8 @@ std::string show_tables(const sim_flags& flags, const testing::tally& sums) {
          + (flags.checks ? table("CALLS", "CHECKED OBJECT", sums.checked_calls) : "");
 }
 
-std::string identity_of_campaign(const sim_flags& flags, const CLI::App& command) {
+std::string identity_of_campaign(
+    const sim_flags& flags, const CLI::App& command, const std::string& system) {
   const std::set<std::string> of_machine{
       "--shard",
       "--out",
@@ -117,11 +116,14 @@ std::string identity_of_campaign(const sim_flags& flags, const CLI::App& command
     if (each->count() != 0 && !of_machine.contains(each->get_name()))
       absl::StrAppend(&text, each->get_name(), " ", absl::StrJoin(each->results(), " "), " ");
   }
-  return text + checksums_of_files(flags) + checksum_of("program", "/proc/self/exe");
+  return text + checksums_of_input(flags, system) + checksum_of("program", "/proc/self/exe");
 }
 
 testing::progress_place progress_place_of(
-    const sim_flags& flags, seed_range seeds, const std::string& settings) {
+    const sim_flags& flags,
+    seed_range seeds,
+    const std::string& settings,
+    const std::string& system) {
   return {
       flags.progress_file,
       absl::StrCat(
@@ -131,7 +133,7 @@ testing::progress_place progress_place_of(
           seeds.last,
           settings,
           flags.twice ? " --twice" : "",
-          checksums_of_files(flags))};
+          checksums_of_input(flags, system))};
 }
 
 }  // namespace atomix::tools

@@ -37,11 +37,15 @@ void print_trace_line(const std::string& line);
 [[nodiscard]] std::string show_tables(const sim_flags& flags, const testing::tally& sums);
 
 /// Returns what all shards of a campaign have in common, on any machine: the flags that choose its
-/// runs, and checksums of its files and of this program.
-[[nodiscard]] std::string identity_of_campaign(const sim_flags& flags, const CLI::App& command);
+/// runs, and checksums of its input and of this program. `system` is a `system_file::identity`.
+[[nodiscard]] std::string identity_of_campaign(
+    const sim_flags& flags, const CLI::App& command, const std::string& system);
 /// Returns where a campaign keeps its progress. `settings` are the flags that all its seeds have in
 /// common, such as " --time 20s".
 [[nodiscard]] testing::progress_place progress_place_of(
-    const sim_flags& flags, seed_range seeds, const std::string& settings);
+    const sim_flags& flags,
+    seed_range seeds,
+    const std::string& settings,
+    const std::string& system = {});
 
 }  // namespace atomix::tools

@@ -72,9 +72,15 @@ bool needs_groups(const sim_flags& flags, const CLI::App& command, const guest::
 }
 
 absl::StatusOr<testing::environment> choices_of(
-    const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
+    const sim_flags& flags,
+    const CLI::App& command,
+    std::optional<seed_range> seeds,
+    const std::string& identity) {
   testing::environment chosen;
-  if (seeds) chosen.progress = progress_place_of(flags, *seeds, settings_of_system(flags, command));
+  if (seeds) {
+    chosen.progress =
+        progress_place_of(flags, *seeds, settings_of_system(flags, command), identity);
+  }
   chosen.report = flags.report;
   chosen.runs_twice = flags.twice;
   if (!seeds) chosen.seed = flags.seed;
@@ -157,7 +163,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;
-  const auto chosen = choices_of(flags, command, seeds);
+  const auto chosen = choices_of(flags, command, seeds, file->identity);
   fits.Update(chosen.status());
   if (!fits.ok()) return refuse_sim(fits);
   testing::tested_system system = testing::system_of_nodes(file->experiment);
@@ -169,7 +175,8 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
       "disk = \"ext4\"",
       "--trace shows their output."};
   if (needs_groups(flags, command, *file)) {
-    return search_system(flags, command, {std::move(system), how, name, file->known}, seeds);
+    return search_system(
+        flags, command, {std::move(system), how, name, file->known, file->identity}, seeds);
   }
   apply_flags(flags, seeds, how);
   how.jobs = seeds ? std::max(1U, flags.jobs) : 0;

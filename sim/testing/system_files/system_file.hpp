@@ -16,6 +16,8 @@ struct system_file {
   /// A setting that has no effect with the file's own faults, with its place; empty: none.
   std::string idle_setting = {};
   std::vector<std::string> known = {};  ///< see `testing::search_options`
+  /// All settings, with checksums in place of images. The place of the project does not show.
+  std::string identity = {};
 };
 
 /// Errors: invalid_argument, with the path and the line.

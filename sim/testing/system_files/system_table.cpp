@@ -10,6 +10,7 @@
 #include "sim/world/plans/node_fault_plan.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
 
 #include <algorithm>
 #include <chrono>
@@ -17,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -107,6 +109,21 @@ std::string idle_setting(
   return {};
 }
 
+std::string identity_of(
+    toml::table file, const testing::experiment& all, const std::filesystem::path& folder) {
+  std::ostringstream text;
+  for (const auto& each : all.roles()) {
+    text << each.name << " ";  // the table does not show their order
+    const testing::command_options& options = testing::guest_in(each.main)->settings()->options;
+    if (options.image.empty()) continue;
+    const std::filesystem::path in_cache = std::filesystem::path{options.root}.parent_path();
+    file["role"][each.name].as_table()->insert_or_assign("image", in_cache.filename().string());
+  }
+  text << toml::json_formatter{file, toml::format_flags::allow_unicode_strings};
+  const std::string place = (folder / "").lexically_normal().parent_path();
+  return absl::StrReplaceAll(text.str(), {{place, "."}});
+}
+
 system_file read_or_throw(
     const toml::table& table, role_settings common, const place_namer& place_of) {
   table_reader keys{table, ""};
@@ -149,6 +166,7 @@ system_file read_or_throw(
         absl::StrCat("faults: ", faults.status().message()));
   }
   read.idle_setting = idle_setting(table, faults->kinds, place_of);
+  read.identity = identity_of(table, read.experiment(), common.options.folder);
   return read;
 }
 
