@@ -81,6 +81,7 @@ struct command_options {  // NOLINT(clang-analyzer-optin.performance.Padding): i
   std::string image = {};      ///< or a container image: an OCI layout, or a file of `docker save`
   std::string arguments = {};  ///< for the image's entry point, if the command is empty
   std::vector<std::string> volumes = {};  ///< further directories on the simulated disk
+  std::vector<std::string> unset = {};    ///< variables of the image that the role does not get
   std::uint64_t image_limit = std::uint64_t{8} << 30U;  ///< the bytes that an image may unpack to
 
   // What containers expect: see docs/use/guest_images.md.
@@ -98,6 +99,7 @@ struct command_options {  // NOLINT(clang-analyzer-optin.performance.Padding): i
   /// The roles that its first start waits for, each with "started", "ready" or "completed".
   std::map<std::string, std::string> depends_on = {};
   health_check health = {};
+  bool server = false;  ///< it must keep running, even before it listens and without a health check
   std::string restart = "always";  ///< after an exit: "always", "no", "on-failure", "on-failure:3"
   std::string stop_signal = {};    ///< empty: SIGTERM
   std::size_t open_files = 0;      ///< the limit of descriptors; 0: the default

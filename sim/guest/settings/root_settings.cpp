@@ -69,7 +69,8 @@ absl::Status take_from_image(role_settings& role) {
   take_unless_given(options.directory, "/" + found->working_directory);
   if (options.container) take_for_container(*found, options);
   for (const auto& [name, text] : found->environment) {
-    if ((options.container || !names_the_node(name)) && !leads_to_assertions(name))
+    if ((options.container || !names_the_node(name)) && !leads_to_assertions(name)
+        && !std::ranges::contains(options.unset, name))
       options.environment.try_emplace(name, text);
   }
   for (const std::string& each : found->volumes)

@@ -18,10 +18,10 @@ constexpr const char* honoured_keys =
     "image command entrypoint environment user working_dir volumes tmpfs configs secrets read_only "
     "depends_on healthcheck restart stop_signal stop_grace_period scale hostname domainname "
     "container_name networks links stdin_open ulimits group_add deploy.replicas "
-    "deploy.restart_policy";
+    "deploy.restart_policy ports expose";
 // They concern only the engine or the host, or ask for what each guest has.
 constexpr const char* idle_keys =
-    "build pull_policy pull_refresh_after ports expose labels label_file annotations logging "
+    "build pull_policy pull_refresh_after labels label_file annotations logging "
     "attach profiles develop init tty shm_size mem_reservation oom_score_adj deploy.labels "
     "deploy.placement deploy.update_config deploy.rollback_config "
     "deploy.resources.reservations.cpus deploy.resources.reservations.memory";

@@ -42,15 +42,18 @@ void add_command(const compose_value& service, toml::table& role) {
   }
 }
 
-// The simulator sets the variables for the SDKs itself.
-toml::table variables_of(const compose_value& service) {
+// The simulator sets the variables for the SDKs itself. One without a value is removed.
+void add_variables(const compose_value& service, toml::table& role) {
   toml::table all;
+  toml::array unset;
   for (const auto& [name, value] : service["environment"].entries()) {
     const bool is_for_sdk = name == "ANTITHESIS_OUTPUT_DIR" || name == "ANTITHESIS_SDK_LOCAL_OUTPUT"
                             || name == "ANTITHESIS_STOP_FAULTS";
     if (value.is_given() && !is_for_sdk) all.insert(name, value.text());
+    if (!value.is_given()) unset.push_back(name);
   }
-  return all;
+  role.insert("environment", std::move(all));
+  if (!unset.empty()) role.insert("unset", std::move(unset));
 }
 
 toml::table health_check_of(const compose_value& given) {
@@ -124,7 +127,7 @@ std::int64_t replicas_of(const compose_value& service) {
 void add_process(const compose_project& project, const compose_value& service, toml::table& role) {
   role.insert("container", true);
   add_command(service, role);
-  role.insert("environment", variables_of(service));
+  add_variables(service, role);
   copy_text(service["user"], "user", role);
   toml::array groups;
   for (const std::string& each : service["group_add"].texts())
@@ -134,6 +137,7 @@ void add_process(const compose_project& project, const compose_value& service, t
   if (toml::table health = health_check_of(service["healthcheck"]); !health.empty())
     role.insert("health", std::move(health));
   role.insert("depends_on", dependencies_of(project, service));
+  role.insert("server", !service["ports"].items().empty() || !service["expose"].items().empty());
   role.insert("restart", restart_of(service));
   copy_text(service["stop_signal"], "stop_signal", role);
   copy_duration(service["stop_grace_period"], "stop_timeout", role);

@@ -3,11 +3,13 @@
 #include "sim/guest/base/root_path.hpp"
 #include "sim/testing/system_files/compose_project.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <string>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 namespace atomix::guest {
 
@@ -18,19 +20,66 @@ struct source_use {
   bool is_written = false;
 };
 
-// Equal for the mounts that show the same files; empty for those that no other shows.
-std::string source_of(const compose_value& volume) {
-  const std::string source = volume["source"].text();
-  return source.empty() ? "" : volume["type"].text() + ":" + source;
+struct service_mount {
+  compose_value given;  // for its type and its place
+  std::string source;
+  std::string target;
+  bool is_read_only;
+
+  // Equal for the mounts that show the same files; empty for those that no other shows.
+  [[nodiscard]] std::string files() const {
+    return source.empty() ? "" : given["type"].text() + ":" + source;
+  }
+  [[nodiscard]] bool is_bind() const { return given["type"].text() == "bind"; }
+};
+
+std::vector<service_mount> given_mounts(
+    const compose_project& project, const compose_value& service) {
+  std::vector<service_mount> all;
+  for (const compose_value& each : service["volumes"].items()) {
+    service_mount& mount = all.emplace_back(
+        each, each["source"].text(), each["target"].text(), each["read_only"].is_true());
+    if (mount.source.empty()) continue;
+    if (mount.is_bind()) {
+      mount.source = (project.directory / mount.source / "").lexically_normal().parent_path();
+    } else if (
+        const compose_value name = project.all["volumes"][mount.source]["name"]; name.is_given()) {
+      mount.source = name.text();
+    }
+  }
+  return all;
+}
+
+// If one service binds ./app and another ./app/data, the first gets a further mount for `data`.
+std::vector<service_mount> mounts_of(const compose_project& project, const compose_value& service) {
+  const std::vector<service_mount> own = given_mounts(project, service);
+  std::vector<service_mount> all = own;
+  for (const auto& [name, other] : project.services) {
+    for (const service_mount& inner : given_mounts(project, other)) {
+      for (const service_mount& outer : own) {
+        if (!inner.is_bind() || !outer.is_bind() || !is_within(inner.source, outer.source)
+            || (inner.is_read_only && outer.is_read_only))
+          continue;
+        const std::string target = outer.target + inner.source.substr(outer.source.size());
+        const auto hides_it = [&](const service_mount& each) {
+          return is_within(target, each.target) && !is_within(outer.target, each.target);
+        };
+        if (std::ranges::none_of(own, hides_it)
+            && !std::ranges::contains(all, target, &service_mount::target))
+          all.emplace_back(inner.given, inner.source, target, outer.is_read_only);
+      }
+    }
+  }
+  return all;
 }
 
 std::map<std::string, source_use> uses_of_sources(const compose_project& project) {
   std::map<std::string, source_use> all;
   for (const auto& [name, service] : project.services) {
-    for (const compose_value& volume : service["volumes"].items()) {
-      source_use& use = all[source_of(volume)];
+    for (const service_mount& each : mounts_of(project, service)) {
+      source_use& use = all[each.files()];
       use.nodes += replicas_of(service);
-      use.is_written = use.is_written || !volume["read_only"].is_true();
+      use.is_written = use.is_written || !each.is_read_only;
     }
   }
   all[""] = {};
@@ -50,28 +99,24 @@ void refuse_other_storage(const compose_project& project, const compose_value& v
     volume.refuse("the simulator cannot honour the driver of " + visible(volume["source"].text()));
 }
 
-// Docker makes a missing source. Outside the project, such as /var/run/docker.sock, that is a
-// mistake.
+// Docker makes a missing source. Outside the project and /tmp, such as /var/run/docker.sock, that
+// is a mistake.
 bool is_new_directory(const compose_project& project, const std::string& source) {
-  const std::filesystem::path path = (project.directory / source).lexically_normal();
   std::error_code error;
-  return !std::filesystem::exists(path, error)
-         && is_within(path.native(), project.directory.native());
+  return !std::filesystem::exists(source, error)
+         && (is_within(source, project.directory.native()) || is_within(source, "/tmp"));
 }
 
 void add_volume(
     const compose_project& project,
-    const compose_value& volume,
+    const service_mount& wanted,
     source_use use,
     toml::table& role) {
+  const auto& [volume, source, target, is_read_only] = wanted;
   refuse_other_storage(project, volume);
-  const std::string target = volume["target"].text();
-  const std::string source = volume["source"].text();
   const bool has_tests = is_within(target, "/opt/antithesis/test");
-  const bool is_bound =
-      volume["type"].text() == "bind" && (has_tests || !is_new_directory(project, source));
+  const bool is_bound = wanted.is_bind() && (has_tests || !is_new_directory(project, source));
   const bool is_shared = use.nodes > 1 && use.is_written;
-  const bool is_read_only = volume["read_only"].is_true();
   toml::table mount{{"read_only", is_read_only}};
   if (volume["type"].text() == "tmpfs") {
     mount.insert("tmpfs", true);
@@ -80,7 +125,7 @@ void add_volume(
   }
   if (is_bound) mount.insert("bind", source);
   if (!mount.contains("tmpfs") && (is_shared || !is_bound))
-    mount.insert("shared", source.empty() ? volume.place() + target : source_of(volume));
+    mount.insert("shared", source.empty() ? volume.place() + target : wanted.files());
   role["mounts"].as_table()->insert_or_assign(target, std::move(mount));
 }
 
@@ -110,8 +155,8 @@ void add_storage(const compose_project& project, toml::table& roles) {
     role.insert("read_only", service["read_only"].is_true());
     role.insert("volumes", toml::array{});
     toml::table& mounts = *role.insert("mounts", toml::table{}).first->second.as_table();
-    for (const compose_value& volume : service["volumes"].items())
-      add_volume(project, volume, uses.at(source_of(volume)), role);
+    for (const service_mount& each : mounts_of(project, service))
+      add_volume(project, each, uses.at(each.files()), role);
     for (const std::string& each : service["tmpfs"].texts())
       mounts.insert_or_assign(each.substr(0, each.find(':')), toml::table{{"tmpfs", true}});
     add_files(project, service, "configs", "/", mounts);

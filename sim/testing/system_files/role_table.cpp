@@ -56,6 +56,7 @@ void read_keys_of_containers(table_reader& keys, testing::command_options& optio
   keys.read("image", options.image);
   keys.read("arguments", options.arguments);
   keys.read("volumes", options.volumes, "paths");
+  keys.read("unset", options.unset, "names");
   keys.read_size("image_limit", options.image_limit);
   keys.read("container", options.container);
   keys.read("user", options.user);
@@ -68,6 +69,7 @@ void read_keys_of_containers(table_reader& keys, testing::command_options& optio
   keys.read("addresses", options.addresses, "addresses");
   keys.read("depends_on", options.depends_on);
   if (const toml::node* const health = keys.find("health")) read_health(*health, options.health);
+  keys.read("server", options.server);
   keys.read("restart", options.restart);
   keys.read("stop_signal", options.stop_signal);
   keys.read("open_files", options.open_files);
@@ -82,6 +84,7 @@ void refuse_idle_keys(const toml::table& role) {
       {"rate", "calls"},
       {"keys", "calls"},
       {"image_limit", "image"},
+      {"unset", "image"},
       {"setup_timeout", "setup"},
       {"action_timeout", "actions"},
       {"check_timeout", "check"}};

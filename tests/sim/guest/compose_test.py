@@ -81,11 +81,26 @@ class Files(ProjectTest):
 
     def test_a_shared_volume_has_one_content_and_its_locks_hold_between_services(self):
         add = "flock {0}/lock sh -c 'n=$(cat {0}/n || echo 0); sleep 0.2; echo $((n + 1)) > {0}/n; echo \"> $n\"'"
-        for kind, source in (("volume", "both"), ("bind", self.folder / "images")):
+        for kind, source in (("volume", "both"), ("bind", self.folder / "images"), ("bind", f"/tmp/{self.folder.name}-missing")):
             self.write({name: script(add.format(f"/{name}"), volumes=[volume(source, f"/{name}", kind)]) for name in "abc"})
             trace = self.play("--trace")
             self.assertEqual(sorted(self.said_by("[abc]", trace)), ["0", "1", "2"])
         self.assertFalse((self.folder / "images/n").exists())
+
+    def test_mounts_of_the_same_files_show_each_other_s_changes(self):
+        self.write_tree()
+        outer, inner = volume(self.folder / "tree", "/v", "bind"), volume("./tree/d/", "/v/d", "bind")
+        names = {"one": {"name": "same"}, "two": {"name": "same"}}
+        for first, second in ((outer, inner), (inner, outer), (volume("one", "/v"), volume("two", "/v")),
+                              (outer, volume("tree/d/e", "/v/d/e", "bind", read_only=True))):
+            self.write({"a": script("mkdir -p /v/d; echo new > /v/d/e", volumes=[first]),
+                        "b": script("sleep 0.05; echo '>' $(cat /v/d/e)", volumes=[second])}, volumes=names)
+            self.assertEqual(self.said_by("b", self.play("--trace")), ["new"])
+
+    def test_a_working_directory_follows_the_rename_of_another_service(self):
+        self.write({"a": script("mkdir /a/d; cd /a/d; sleep 0.06; touch g; echo '>' /a/*/g", volumes=[volume("both", "/a")]),
+                    "b": script("sleep 0.03; mv /b/d /b/e", volumes=[volume("both", "/b")])})
+        self.assertEqual(self.said_by("a", self.play("--trace")), ["/a/e/g"])
 
     def play_beside_neighbour(self, sync, neighbour, *flags, code, never="LOST"):
         """The writer counts in a shared volume, and keeps a durable copy of its count."""
@@ -98,16 +113,35 @@ class Files(ProjectTest):
         return self.play("--seeds", "1..4", *flags, code=code)
 
     def test_a_shared_volume_loses_what_its_writer_has_not_synced(self):
-        for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.7; do cat <&3; done"):
+        holds_removed = "touch /v/own; exec 3< /v/own; rm /v/own"
+        for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.7; do cat <&3; done", holds_removed):
             self.assertIn("LOST", self.play_beside_neighbour("", neighbour, code=INVALID))
         for sync in ("sync /v/log", "sync", "sync -f /v/log"):
             self.play_beside_neighbour(sync, "", code=VALID)
+
+    def test_a_file_that_another_node_has_mapped_protects_no_other(self):
+        (self.folder / "map.py").write_text("""import mmap, os, time
+file = os.open("/v/mapped", os.O_RDWR | os.O_CREAT)
+os.ftruncate(file, 1)
+view = mmap.mmap(file, 1)
+print("mapped", flush=True)
+while view[0] < 255:
+    view[0] += 1
+    time.sleep(0.1)
+""")
+        (self.folder / "system.toml").write_text("""time = "3s"\nfaults = "power-cut"
+            [role.other]\nmounts."/v" = {shared = "v"}\ncommand = "exec /usr/bin/python3 -S map.py"\nready = "mapped"\nfaults = false
+            [role.db]\nmounts."/v" = {shared = "v"}\ndepends_on = {other = "ready"}\ncommand = "while sleep 0.2; do echo >> /v/log; done"
+            """)
+        done = subprocess.run([SIM, "sim", "--system", "system.toml", "--seeds", "1..4"], cwd=self.folder, capture_output=True, text=True)
+        self.assertRegex(done.stdout, r"^valid(?s:.*) [1-9]\d* power cuts lost changes")
 
     def test_a_power_cut_spares_what_other_nodes_have_written_or_seen_in_a_shared_volume(self):
         writes = "n=0; while echo $n > /v/own; sleep 0.3; do [ $(cat /v/own) = $n ] || echo LOST; n=$((n + 1)); done"
         reads = """sleep 0.5; exec 3< /v/log; n=0
                    while sleep 0.3; do now=$({}); [ $now -ge $n ] || echo LOST; n=$now; done"""
-        for neighbour in (writes, reads.format("stat -c %s /v/log"), reads.format("stat -c %s - <&3")):
+        keeps = "echo kept > /v/own; exec 3< /v/own; rm /v/own; sleep 2.9; read -r l <&3; [ $l = kept ] || echo LOST"
+        for neighbour in (writes, keeps, reads.format("stat -c %s /v/log"), reads.format("stat -c %s - <&3")):
             self.play_beside_neighbour("", neighbour, "--twice", code=VALID, never="LOST!")
 
     def test_users_and_owners_are_those_of_the_image(self):
@@ -171,6 +205,11 @@ class Lifecycle(ProjectTest):
             self.write({"db": script(text, healthcheck={"test": ["CMD", "id"], "interval": "1s"})}, {"time": "3s", "faults": "kill"})
             self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
 
+    def test_a_service_with_a_port_is_a_server(self):
+        for keys in ({"expose": ["80"]}, {"ports": [{"target": 80}]}):
+            self.write({"db": script("exit 0", **keys)})
+            self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
+
     def test_a_service_that_has_listened_is_a_server(self):
         self.write_image("base", [*programs("/usr/bin/redis-server"), file("etc/ld.so.cache", Path("/etc/ld.so.cache").read_bytes())])
         self.write({"db": script("[ -e /started ] && exit 0; touch /started; exec redis-server")}, {"time": "3s", "faults": "kill"})
@@ -207,7 +246,8 @@ class Lifecycle(ProjectTest):
         self.write_image("base", Entrypoint=shows, Cmd=["of image"], Env=["A=1"], WorkingDir="/etc")
         own = [each.replace("$", "$$") for each in shows]
         for keys, line in (({}, "/etc 1 of image"), ({"command": ["it's", "$$A"]}, "/etc 1 it's $A"), ({"command": []}, "/etc 1"),
-                           ({"entrypoint": own, "environment": {"A": "$$", "B": None}, "working_dir": "/new/dir"}, "/new/dir $")):
+                           ({"entrypoint": own, "environment": {"A": "$$", "B": None}, "working_dir": "/new/dir"}, "/new/dir $"),
+                           ({"environment": {"A": None}}, "/etc  of image")):
             self.write({"db": {"image": "docker.io/library/base:latest", **keys}})
             self.assertEqual(self.said_by("db", self.play("--trace")), [line])
 
@@ -260,6 +300,23 @@ class Input(ProjectTest):
             done = subprocess.run([SIM, "sim", "--compose", "compose.json", "--images", "images", "--time", "100ms"], cwd=self.folder,
                                   capture_output=True, text=True, timeout=60)
             self.assertIn(done.returncode, (VALID, INVALID, UNKNOWN, BAD_ARGUMENTS), (changed, done.stderr))
+
+    def test_shards_count_only_with_the_same_project_and_images(self):
+        def shard(part, name="compose.json"):
+            self.play("--seeds", "1..2", "--out", "out", "--shard", part, file=name)
+
+        def merge():
+            return subprocess.run([SIM, "sim", "merge", self.folder / "out"], capture_output=True).returncode
+
+        self.write({"db": script("")})
+        shard("1/2")
+        self.write_image("base", Env=["A=1"])
+        shard("2/2")
+        self.assertEqual(merge(), UNKNOWN)
+        (self.folder / "moved").mkdir()
+        shutil.copy(self.folder / "compose.json", self.folder / "moved")
+        shard("1/2", "moved/compose.json")
+        self.assertEqual(merge(), VALID)
 
     def test_docker_gives_the_project_and_saves_each_image_once(self):
         self.write({"db": script("echo '> up'")})

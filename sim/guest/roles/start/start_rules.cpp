@@ -35,7 +35,7 @@ bool start_rules::is_server() const {
   if (!of_.role.options.strict
       || stage.shared<awaited_jobs>().roles.contains(stage.nodes()[of_.link.node].role))
     return false;
-  return !of_.role.options.health.command.empty()
+  return of_.role.options.server || !of_.role.options.health.command.empty()
          || guest_network::of(of_.link).stack_of(of_.link.node).has_listened();
 }
 
@@ -55,7 +55,7 @@ start_rules::fate start_rules::on_exit(int status) {
       && of_.link.stage.nodes()[of_.link.node].has_faults) {
     of_.link.parts.system.on_warning(
         of_.node.name() + " has exited during the faults, and counts as a job that has completed. "
-        "If it must keep running, give it a health check");
+        "If it must keep running, give it a health check or server = true");
   }
   return own_.has_completed ? fate::completed : fate::stays_down;
 }
