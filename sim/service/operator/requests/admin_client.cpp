@@ -102,8 +102,9 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
 
 void admin_client::stepped(const core_step& step) {
   node_view& view = views_[step.now.self];
-  view.has_just_won =
-      step.now.role == raft::role_name::leader && view.status.role != raft::role_name::leader;
+  view.has_just_won = step.now.role == raft::role_name::leader
+                      && (view.status.role != step.now.role
+                          || (view.has_just_won && view.status.commit == step.now.commit));
   view.status = step.now;
   view.process = context_.world.running();
   const raft::entry_id by = step.after.configured_by();
