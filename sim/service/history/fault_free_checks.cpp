@@ -144,9 +144,13 @@ void fault_free_checks::check_calls() {
     const recorded_call& call = book_.calls()[i];
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
-    const sim_duration limit = promptness + quiet_.added_delay;
+    const bool may_wait =
+        call.is_query && call.resource.type == resources::store::operations::type_name;
+    // Such a query runs before and after its wait. It must end before a second wait could.
+    const sim_duration limit =
+        (may_wait ? wait_for_change * 19 / 10 : promptness) + quiet_.added_delay;
     const bool is_late = quiet_.is_too_long(call.called, until, limit);
-    if (call.is_query && call.resource.type == resources::store::operations::type_name) {
+    if (may_wait) {
       const bool is_excused = is_late
                               && may_wait_anew(call, book_.sessions()[call.session], quiet_, until)
                               && !quiet_.is_too_long(call.called, until, limit + wait_for_change);
