@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -50,24 +51,29 @@ std::vector<service_mount> given_mounts(
   return all;
 }
 
+// Returns where `outer`, which is one of `own`, shows the source of `inner`; empty if nowhere.
+std::string target_of_inner(
+    const service_mount& inner, const service_mount& outer, const std::vector<service_mount>& own) {
+  if (!inner.is_bind() || !outer.is_bind() || !is_within(inner.source, outer.source)) return {};
+  const std::string target = outer.target + inner.source.substr(outer.source.size());
+  const auto hides_it = [&](const service_mount& each) {
+    return is_within(target, each.target) && !is_within(outer.target, each.target);
+  };
+  return std::ranges::any_of(own, hides_it) ? "" : target;
+}
+
 // If one service binds ./app and another ./app/data, the first gets a further mount for `data`.
 std::vector<service_mount> mounts_of(const compose_project& project, const compose_value& service) {
   const std::vector<service_mount> own = given_mounts(project, service);
   std::vector<service_mount> all = own;
   for (const auto& [name, other] : project.services) {
-    for (const service_mount& inner : given_mounts(project, other)) {
-      for (const service_mount& outer : own) {
-        if (!inner.is_bind() || !outer.is_bind() || !is_within(inner.source, outer.source)
-            || (inner.is_read_only && outer.is_read_only))
-          continue;
-        const std::string target = outer.target + inner.source.substr(outer.source.size());
-        const auto hides_it = [&](const service_mount& each) {
-          return is_within(target, each.target) && !is_within(outer.target, each.target);
-        };
-        if (std::ranges::none_of(own, hides_it)
-            && !std::ranges::contains(all, target, &service_mount::target))
-          all.emplace_back(inner.given, inner.source, target, outer.is_read_only);
-      }
+    for (const auto& [inner, outer] :
+         std::views::cartesian_product(given_mounts(project, other), own)) {
+      const std::string target = target_of_inner(inner, outer, own);
+      const bool is_written = !inner.is_read_only || !outer.is_read_only;
+      if (is_written && !target.empty()
+          && !std::ranges::contains(all, target, &service_mount::target))
+        all.emplace_back(inner.given, inner.source, target, outer.is_read_only);
     }
   }
   return all;

@@ -26,7 +26,7 @@ TEST(space_budget, a_command_waits_only_while_snapshots_could_make_room_for_it) 
 
 TEST(space_watch, commands_wait_for_only_two_snapshots_that_make_no_room) {
   space_watch watch;
-  space_watch::situation now{.can_snapshot = true};
+  space_watch::situation now{.facts = {}, .can_snapshot = true};
   now.facts = {
       .free_bytes = 1'000, .margin_bytes = 400, .snapshot_bytes = 1'000, .grown_bytes = 100};
   const auto waits_for_next_snapshot = [&] {
