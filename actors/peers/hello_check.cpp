@@ -130,8 +130,13 @@ bool has_older_members(const roster& roster, const peer_hello& hello) {
   return hello.configured < roster.settled || is_overwritten;
 }
 
+// A server that repairs itself may get an earlier id again. A member that catches up reads the
+// first removal of that id before its return, so nobody judges while the server has two ids.
 bool was_removed(const roster& roster, const peer_hello& hello) {
-  return has_older_members(roster, hello) && !hello.cluster.empty()
+  const auto ids = std::ranges::count_if(roster.members, [&hello](const known_member& each) {
+    return each.name == hello.name && each.address == hello.address;
+  });
+  return ids < 2 && has_older_members(roster, hello) && !hello.cluster.empty()
          && hello.cluster == roster.mine.cluster && !is_on_roster(roster, hello.id);
 }
 

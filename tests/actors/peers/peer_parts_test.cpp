@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The links and the callers of a member, without an actor.
+#include "actors/peers/hello_check.hpp"
 #include "actors/peers/peer_links.hpp"
 
 #include "tests/actors/recording_network.hpp"
@@ -106,6 +107,21 @@ TEST(peer_callers_test, a_caller_is_a_copy_once_the_original_has_answered_three_
   EXPECT_EQ(callers.resolve(copy, roster).refuse, refusal_kind::copy);
   roster.members = {{copy.id, "n2", copy.address}};
   EXPECT_EQ(callers.resolve(copy, roster).evict, first) << "the recorded address wins";
+}
+
+TEST(hello_check_test, no_id_of_a_server_counts_as_removed_while_it_has_two) {
+  roster roster;
+  roster.mine.cluster = "ours";
+  roster.settled = index_t{9};
+  roster.members = {{node_id{2}, "n2", "n2:1"}, {node_id{3}, "n2", "n2:1", false}};
+  peer_hello caller;
+  caller.id = node_id{4};
+  caller.name = "n2";
+  caller.cluster = "ours";
+  caller.address = "n2:1";
+  EXPECT_FALSE(was_removed(roster, caller));
+  roster.members.pop_back();
+  EXPECT_TRUE(was_removed(roster, caller));
 }
 
 }  // namespace
