@@ -48,6 +48,16 @@ bool may_wait_anew(
   return (reads_at_member && quiet.blow < until) || std::ranges::any_of(session.states, interrupts);
 }
 
+// A query runs before and after its wait. On slow machines, other calls show what that takes.
+bool meets_slow_calls(const client_history& book, const recorded_call& call, sim_time until) {
+  return std::ranges::any_of(book.sessions()[call.session].calls, [&](std::size_t position) {
+    const recorded_call& other = book.calls()[position];
+    return !other.is_query && other.returned && other.called >= call.called
+           && other.returned_at <= until
+           && 2 * (other.returned_at - other.called) > promptness - wait_for_change;
+  });
+}
+
 // A server drops calls that have overtaken the attachment of their session, so they count as lost.
 bool may_have_overtaken_attachment(
     const recorded_call& call, const recorded_session& session, sim_time until) {
@@ -144,15 +154,12 @@ void fault_free_checks::check_calls() {
     const recorded_call& call = book_.calls()[i];
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
-    const bool may_wait =
-        call.is_query && call.resource.type == resources::store::operations::type_name;
-    // Such a query runs before and after its wait. It must end before a second wait could.
-    const sim_duration limit =
-        (may_wait ? wait_for_change * 19 / 10 : promptness) + quiet_.added_delay;
+    const sim_duration limit = promptness + quiet_.added_delay;
     const bool is_late = quiet_.is_too_long(call.called, until, limit);
-    if (may_wait) {
+    if (call.is_query && call.resource.type == resources::store::operations::type_name) {
       const bool is_excused = is_late
-                              && may_wait_anew(call, book_.sessions()[call.session], quiet_, until)
+                              && (may_wait_anew(call, book_.sessions()[call.session], quiet_, until)
+                                  || meets_slow_calls(book_, call, until))
                               && !quiet_.is_too_long(call.called, until, limit + wait_for_change);
       if (call.called < quiet_.end) count_case(conditional::prompt_query, is_excused);
       if (is_excused) continue;
