@@ -77,7 +77,8 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
   // The gateway answers, and the news of the election may still be on its way there. A process that
   // has not stepped yet has no role.
   const node_view& view = views_[open.node];
-  const bool role_may_be_unknown = view.has_just_won || view.process != open.server;
+  const bool role_may_be_unknown = view.has_just_won || view.process != open.server
+                                   || (view.is_new_leader && request.verb == admin_verb::finish);
   count_case(conditional::answered_role, role_may_be_unknown);
   if (role_may_be_unknown) {
     server_state before = open.states.front();
@@ -102,9 +103,10 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
 
 void admin_client::stepped(const core_step& step) {
   node_view& view = views_[step.now.self];
-  view.has_just_won = step.now.role == raft::role_name::leader
-                      && (view.status.role != step.now.role
-                          || (view.has_just_won && view.status.commit == step.now.commit));
+  view.has_just_won =
+      step.now.role == raft::role_name::leader && view.status.role != raft::role_name::leader;
+  view.is_new_leader =
+      view.has_just_won || (view.is_new_leader && view.status.commit == step.now.commit);
   view.status = step.now;
   view.process = context_.world.running();
   const raft::entry_id by = step.after.configured_by();

@@ -42,7 +42,8 @@ class admin_client {
     process_id process;  // the one that has made the last step
     raft::entry_id configured_by;
     raft::configuration members;
-    bool has_just_won = false;  // it has committed nothing since it became the leader
+    bool has_just_won = false;   // its last step has made it the leader
+    bool is_new_leader = false;  // it has committed nothing since it has won
   };
   struct open_request {
     std::size_t replica = 0;
