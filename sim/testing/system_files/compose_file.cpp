@@ -184,7 +184,6 @@ std::string place_in(
       {"groups", "group_add"},
       {"health", "healthcheck"},
       {"mounts", "volumes"},
-      {"unset", "environment"},
       {"aliases", "networks"},
       {"addresses", "networks"},
       {"stop_timeout", "stop_grace_period"},

@@ -84,7 +84,6 @@ void refuse_idle_keys(const toml::table& role) {
       {"rate", "calls"},
       {"keys", "calls"},
       {"image_limit", "image"},
-      {"unset", "image"},
       {"setup_timeout", "setup"},
       {"action_timeout", "actions"},
       {"check_timeout", "check"}};
