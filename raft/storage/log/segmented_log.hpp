@@ -62,8 +62,8 @@ class segmented_log final : public log {
   absl::Status begin_format_2(absl::Span<const save_batch> batches);
   absl::Status begin_format_3();
   /// Drops all entries; the next append follows `index`.
-  [[nodiscard]] absl::Status begin_behind(index_t index);
-  absl::Status restart_behind(index_t index);
+  [[nodiscard]] absl::Status begin_behind(index_t index, std::uint64_t ahead);
+  absl::Status restart_behind(index_t index, std::uint64_t ahead);
   absl::Status append_records(absl::Span<const save_batch> batches);
   absl::Status append_anew(absl::Span<const save_batch> batches, std::size_t beginning);
   absl::Status note_prepared();
