@@ -33,11 +33,14 @@ class attachment {
   [[nodiscard]] order classify(std::uint64_t sequence);
   [[nodiscard]] absl::Status check_command(std::size_t size, const connection_limits& limits) const;
   /// Drops the expected command. Later ones are dropped too, without a report of the gap.
-  void drop_command() { is_gap_reported_ = true; }
+  void drop_command() { is_gap_reported_ = has_dropped_ = true; }
   /// Accepts the expected command. It then waits until it is proposed.
   void add_command(shared_bytes entry);
-  /// Sets the entry that closes the session. It is proposed after the commands.
-  void add_closing(shared_bytes entry) { closing_ = std::move(entry); }
+  /// Sets the entry that closes the session. It is proposed after the commands. It is dropped if
+  /// one of them was, and the client then sends both again.
+  void add_closing(shared_bytes entry) {
+    if (!has_dropped_) closing_ = std::move(entry);
+  }
 
   /// Returns the next command to propose, or null if none waits.
   [[nodiscard]] const shared_bytes* next_waiting() const;
@@ -101,6 +104,7 @@ class attachment {
   std::uint64_t tried_kinds_ = 0;
   shared_bytes closing_;
   bool is_gap_reported_ = false;
+  bool has_dropped_ = false;         // the expected command
   bool is_resumed_ = false;          // can be true only with a connection
   std::vector<session_reply> held_;  // empty while resumed
   std::uint64_t timeout_ms_ = 0;

@@ -112,7 +112,9 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
     on_kept(response.session_kept(), now);
   } else if (is_ours(response.out_of_order())) {
     // A completed command cannot be sent again, so reattach to agree on the sequence numbers.
-    if (!calls_.resend_from(response.out_of_order().expected(), link_.out())) reattach(now);
+    // That also repeats a close, which the server may have dropped with the commands.
+    if (is_closing() || !calls_.resend_from(response.out_of_order().expected(), link_.out()))
+      reattach(now);
   } else if (is_ours(response.acknowledge())) {
     is_acknowledgement_awaited_ = true;
   } else if (is_ours(response.session_gone())) {

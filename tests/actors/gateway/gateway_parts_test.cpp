@@ -48,6 +48,16 @@ TEST(attachments_test, a_close_that_waits_for_a_held_reply_outlives_the_connecti
   EXPECT_EQ(all.find(session_id{5})->take_closing().view(), "close");
 }
 
+TEST(attachments_test, a_close_does_not_overtake_a_dropped_command) {
+  attachment a;
+  a.drop_command();
+  a.add_closing(shared_bytes{std::string("close")});
+  EXPECT_FALSE(a.has_waiting());
+  a.add_command(shared_bytes{std::string("command")});
+  a.add_closing(shared_bytes{std::string("close")});
+  EXPECT_EQ(a.take_closing().view(), "close");
+}
+
 // After a reconnect, the client has repeated the commands 4 to 6.
 struct repeated_commands : testing::Test {
   attachments all;
