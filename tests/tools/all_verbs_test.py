@@ -101,8 +101,9 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "bench crowd": ("", None, "--clients 0", "--time 0"),
     "bench snapshot": ("", None), "bench embedded": ("", None, "--time 0"), "bench failover": ("", None, "--local 2"),
     "sim": ("", None, "--faults nonsense"), "check": ("f", None, "f"), "torture": ("", None, "--servers 100"),
+    "sim merge": ("d", None, ""),
 }
-CODES_OF_JEPSEN = {"sim", "check", "torture"}
+CODES_OF_JEPSEN = {"sim", "sim merge", "check", "torture"}
 # A word behind these flags is meant as an argument, though other verbs have an option of that name.
 FLAGS_BEFORE_ARGUMENTS = {("store lease show", "--keys"), ("check", "--order"), ("tasks submit", "--replace")}
 
@@ -138,7 +139,7 @@ def help_by_verb() -> dict[str, str]:
         for words, text in zip(level, texts):
             if names := re.findall(r"^  (\S+)", text.partition("\nSubcommands:")[2], re.MULTILINE):
                 below += [f"{words} {name}".strip() for name in names]
-            else:
+            if not names or words in ROWS:
                 found[words] = text
         level = below
     return found
