@@ -114,10 +114,11 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
   if (lacks_note) count_exempt(conditional::scrubbed_disk);
   const bool is_damaged = lacks_note || m.lacks_file || m.starts_unreadable
                           || (m.had_corruption && has_harmful_corruption(*m.media));
-  // An applicant goes on under its old id if a read error passes before it is admitted.
-  const bool may_pass =
-      m.starts_unreadable || (m.damage_lasts == permanence::temporary && has_damaged_log(m));
-  if (may_pass && !m.unreadable_numbers.contains(number)) m.unreadable_numbers.insert(m.number);
+  // An applicant goes on under its old id if a read error passes before it is admitted. One that
+  // cannot read the note of its admission does so until a later start can.
+  const bool may_pass = m.damage_lasts == permanence::temporary && has_damaged_log(m);
+  if (m.starts_unreadable || (may_pass && !m.unreadable_numbers.contains(number)))
+    m.unreadable_numbers.insert(m.number);
   if (m.unreadable_numbers.contains(number)) {
     sometimes(probe::read_error_passes);
   } else if (m.real_media == nullptr && is_damaged) {
