@@ -3,10 +3,35 @@
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
+#include "tests/raft/snapshot_lab.hpp"
 #include "tests/raft/storage_lab.hpp"
 
 namespace atomix::raft::lab::storage_fault_test {
 namespace {
+
+TEST(logs, wait_for_room_to_begin_anew) {
+  for (const std::uint64_t snapshot : {10U, 50U}) {
+    sim::disk d(prng(1));
+    std::vector<save_batch> orders{entries_of(2, snapshot + 1, snapshot + 2)};
+    orders.front().begins_behind = index_t{snapshot};
+    {
+      const opened o = open_log(d);
+      ASSERT_TRUE(append_one(**o.writer, entries_of(1, 1, 10)).ok());
+      ASSERT_TRUE(take(d, start_at(snapshot), {"state"}).ok());
+      absl::Status room = absl::ResourceExhaustedError("");
+      for (std::uint64_t size = 0; absl::IsResourceExhausted(room); size += 16) {
+        d.set_size(size);
+        room = (*o.writer)->make_room_for(orders);
+      }
+      ASSERT_TRUE(room.ok()) << room;
+      ASSERT_TRUE((*o.writer)->append(orders).ok());
+    }
+    d.set_size(1U << 30U);
+    const opened o = open_log(d);
+    ASSERT_TRUE(o.writer.ok()) << o.writer.status();
+    EXPECT_EQ(o.found.recovered.entries, orders.front().entries);
+  }
+}
 
 TEST(owner, of_another_cluster_or_member_is_refused) {
   sim::disk d(prng(1));

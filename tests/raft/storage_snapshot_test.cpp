@@ -244,30 +244,6 @@ TEST(logs, begin_anew_while_they_are_in_use) {
   EXPECT_EQ(o.found.recovered.entries, entries_of(1, 51, 52).entries);
 }
 
-TEST(logs, wait_for_room_to_begin_anew) {
-  for (const std::uint64_t snapshot : {10U, 50U}) {
-    sim::disk d(prng(1));
-    std::vector<save_batch> orders{entries_of(2, snapshot + 1, snapshot + 2)};
-    orders.front().begins_behind = index_t{snapshot};
-    {
-      const opened o = open_log(d);
-      ASSERT_TRUE(append_one(**o.writer, entries_of(1, 1, 10)).ok());
-      ASSERT_TRUE(take(d, start_at(snapshot), {"state"}).ok());
-      absl::Status room = absl::ResourceExhaustedError("");
-      for (std::uint64_t size = 0; absl::IsResourceExhausted(room); size += 16) {
-        d.set_size(size);
-        room = (*o.writer)->make_room_for(orders);
-      }
-      ASSERT_TRUE(room.ok()) << room;
-      ASSERT_TRUE((*o.writer)->append(orders).ok());
-    }
-    d.set_size(1U << 30U);
-    const opened o = open_log(d);
-    ASSERT_TRUE(o.writer.ok()) << o.writer.status();
-    EXPECT_EQ(o.found.recovered.entries, orders.front().entries);
-  }
-}
-
 // The header of the new segment was on the disk, and its first record was not.
 TEST(logs, begin_anew_after_a_first_write_that_was_torn) {
   sim::disk whole(prng(1));
