@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 # CLI11 prints descriptions from this column on.
 COLUMN = 36
-OPTION = re.compile(r"(?P<names>-\S+?)(?: (?P<value>[A-Z:]+)(?:=(?P<default>.+?))?(?P<many> \.\.\.)?)?"
+OPTION = re.compile(r"(?P<names>-\S+?)(?: (?P<value>[A-Z:/]+)(?:=(?P<default>.+?))?(?P<many> \.\.\.)?)?"
                     r"(?: \(Env:(?P<variable>\w+)\))?(?: Needs: (?P<needs>-.+))?")
 
 

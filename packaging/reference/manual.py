@@ -37,8 +37,8 @@ def section(command: Command, explained: set[Option]) -> str:
 
 
 def manual(program: Command, template: str) -> str:
-    leaves = [command for command in program.all() if not command.commands]
-    often = Counter(option for command in leaves for option in command.options)
+    verbs = [command for command in program.all() if "SUBCOMMAND" not in command.usage.split()]
+    often = Counter(option for command in verbs for option in command.options)
     shared = [option for option, count in often.items() if count >= SHARED]
-    return (template.replace("@COMMANDS@\n", "".join(section(command, set(shared)) for command in leaves))
+    return (template.replace("@COMMANDS@\n", "".join(section(command, set(shared)) for command in verbs))
             .replace("@SHARED@\n", "".join(map(item, shared))))

@@ -125,7 +125,8 @@ class Documents(unittest.TestCase):
         done = subprocess.run(["man", "--warnings", "-E", "UTF-8", "-l", "-P", "cat", str(page)], capture_output=True,
                               text=True, env={**os.environ, "MANWIDTH": "100", "LC_ALL": "C.UTF-8"}, check=True)
         self.assertEqual(done.stderr, "")
-        for command in ("atomix server", "atomix map put NAME KEY [VALUE]", "atomix lock run", "atomix sim"):
+        for command in ("atomix server", "atomix map put NAME KEY [VALUE]", "atomix lock run", "atomix sim [SUBCOMMAND]",
+                        "atomix sim merge"):
             self.assertIn(f"\n   {command}", done.stdout)
 
     def completed(self, *words: str) -> list[str]:

@@ -139,7 +139,7 @@ def help_by_verb() -> dict[str, str]:
         for words, text in zip(level, texts):
             if names := re.findall(r"^  (\S+)", text.partition("\nSubcommands:")[2], re.MULTILINE):
                 below += [f"{words} {name}".strip() for name in names]
-            if not names or words in ROWS:
+            if not names or "[SUBCOMMAND]" in text:
                 found[words] = text
         level = below
     return found

@@ -37,7 +37,7 @@ def verbs_of(program: Path) -> Verbs:
         for words, text in texts.items():
             below = re.findall(r"^  (\S+)", text.partition("\nSubcommands:")[2], re.M)
             level += [f"{words} {name}".strip() for name in below]
-            if not below:
+            if not below or "[SUBCOMMAND]" in text:
                 found[words] = [flag for spellings in re.findall(r"^  (-[-\w,]+)", text, re.M) for flag in spellings.split(",")]
     return found
 
