@@ -286,6 +286,7 @@ void fill(const raft::log_begins& from, wire::RaftMessage& to) {
   auto& m = *to.mutable_log_begins();
   m.set_term(from.term.value());
   fill(from.behind, *m.mutable_behind());
+  m.set_commit(from.commit.value());
 }
 
 template <class Message>
@@ -364,7 +365,10 @@ absl::StatusOr<raft::message> decode_raft_message(const shared_bytes& payload) {
     case wire::RaftMessage::kTimeoutNow:
       return raft::timeout_now{term_t{m.timeout_now().term()}};
     case wire::RaftMessage::kLogBegins:
-      return raft::log_begins{term_t{m.log_begins().term()}, id_of(m.log_begins().behind())};
+      return raft::log_begins{
+          term_t{m.log_begins().term()},
+          id_of(m.log_begins().behind()),
+          index_t{m.log_begins().commit()}};
     case wire::RaftMessage::BODY_NOT_SET:
       break;
   }

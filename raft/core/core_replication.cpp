@@ -73,13 +73,18 @@ void core::state::receive(node_id from, const log_begins& m) {
   }
 }
 
-/// A heartbeat names no index that this node has not acknowledged in the heartbeat's term. Both the
-/// entry and the term were durable by then, so no delay explains that one of them is missing.
+/// The commit index of a heartbeat or of `log_begins` is one that this node has acknowledged in the
+/// message's term. Both the entry and the term were durable by then, so no delay explains that one
+/// of them is missing. `log_begins` needs the index too, as the snapshot would cover the gap.
 bool core::state::proves_loss(const message& m) const {
-  const auto* beat = std::get_if<heartbeat>(&m);
-  if (beat == nullptr || beat->commit.is_none() || beat->term < hard.term) return false;
   if (planted(bug::lost_entries_unnoticed)) return false;
-  return beat->term > hard.term || beat->commit > log.last().index;
+  const auto is_missing = [this](const auto& told) {
+    if (told.commit.is_none() || told.term < hard.term) return false;
+    return told.term > hard.term || told.commit > log.last().index;
+  };
+  if (const auto* beat = std::get_if<heartbeat>(&m)) return is_missing(*beat);
+  const auto* begins = std::get_if<log_begins>(&m);
+  return begins != nullptr && is_missing(*begins);
 }
 
 /// Raises the commit index to `told`, within our log. Returns whether it has changed.
@@ -175,7 +180,7 @@ void core::state::replicate(node_id to, progress& p) {
     if (p.next() <= log.begin().index) {
       sometimes(probe::follower_needs_snapshot);
       p.out_of_reach();
-      send(to, log_begins{hard.term, log.begin()});
+      send(to, log_begins{hard.term, log.begin(), std::min(commit, p.match())});
       return;
     }
     if (p.next() < log.first_cached()) {

@@ -74,7 +74,13 @@ struct writer {
     return absl::StrCat("timeout-now term=", m.term.value());
   }
   std::string operator()(const log_begins& m) const {
-    return absl::StrCat("log-begins term=", m.term.value(), " behind=", describe(m.behind));
+    return absl::StrCat(
+        "log-begins term=",
+        m.term.value(),
+        " behind=",
+        describe(m.behind),
+        " commit=",
+        m.commit.value());
   }
 };
 

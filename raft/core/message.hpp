@@ -74,6 +74,7 @@ struct timeout_now {
 struct log_begins {
   term_t term;
   entry_id behind;
+  index_t commit = {};  ///< as in a heartbeat; none: not sent
   friend bool operator==(const log_begins&, const log_begins&) = default;
 };
 

@@ -46,7 +46,7 @@ raft::append_request any_append() {
 }
 
 raft::message any_message() {
-  switch (*rc::gen::inRange(0, 6)) {
+  switch (*rc::gen::inRange(0, 7)) {
     case 0:
       return raft::vote_request{term_t{*any_number()}, any_id(), any_ballot()};
     case 1:
@@ -59,6 +59,8 @@ raft::message any_message() {
     case 4:
       return raft::heartbeat{
           term_t{*any_number()}, index_t{*any_number()}, *any_number(), log_time{*any_number()}};
+    case 5:
+      return raft::log_begins{term_t{*any_number()}, any_id(), index_t{*any_number()}};
     default:
       return raft::heartbeat_reply{term_t{*any_number()}, *any_number()};
   }

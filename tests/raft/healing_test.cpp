@@ -28,6 +28,15 @@ TEST(lost_entries, so_does_a_commit_index_of_a_term_that_the_node_never_saved) {
   EXPECT_TRUE(c.view().has_forgotten);
 }
 
+TEST(lost_entries, a_snapshot_does_not_hide_them) {
+  core c = node_with({2, 2});
+  const entry_id begin{term_t{2}, index_t{9}};
+  EXPECT_EQ(hear(c, two, log_begins{term_t{2}, begin, index_t{2}}).snapshot_from, two);
+  EXPECT_FALSE(c.view().has_forgotten);
+  EXPECT_TRUE(hear(c, two, log_begins{term_t{2}, begin, index_t{3}}).snapshot_from.is_none());
+  EXPECT_TRUE(c.view().has_forgotten);
+}
+
 TEST(lost_entries, heartbeats_of_a_new_or_an_old_leader_prove_nothing) {
   core c = node_with({2, 2});
   (void)hear(c, two, heartbeat{term_t{3}, index_t{}, 0});
