@@ -119,6 +119,7 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
   const bool may_pass = m.damage_lasts == permanence::temporary && has_damaged_log(m);
   if (m.starts_unreadable || (may_pass && !m.unreadable_numbers.contains(number)))
     m.unreadable_numbers.insert(m.number);
+  count_case(conditional::new_id, m.unreadable_numbers.contains(number));
   if (m.unreadable_numbers.contains(number)) {
     sometimes(probe::read_error_passes);
   } else if (m.real_media == nullptr && is_damaged) {

@@ -45,6 +45,7 @@ namespace atomix::sim {
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \
   X(revoked_watch, "a revoked rule ends a watch, unless its check waits for room") \
+  X(new_id, "a member takes a new id only after damage; a read error may change it back") \
   X(answered_role, "a member answers an operator by its role, unless that has just changed")
 // clang-format on
 

@@ -86,7 +86,6 @@ class list_program final : public sim::program {
     for (std::uint64_t key = keys_read_; key < std::min(keys_, keys_read_ + steps_max); ++key)
       steps.push_back({key});
     if (parts().number == 0) return transact(steps);
-    began();
     finished(absl::OkStatus());
   }
 
@@ -122,7 +121,6 @@ class list_program final : public sim::program {
   // A store cannot append. So this reads the lists, and then puts longer ones if they are
   // unchanged.
   void transact(const list_steps& steps) {
-    began();
     list_request lookup;
     for (const list_step& step : steps)
       if (step.appended) lookup.steps.push_back({step.name()});

@@ -31,7 +31,6 @@ class port_program final : public sim::program {
 
  private:
   void operate() override {
-    began();
     if (!client_) {
       auto cluster =
           std::make_shared<port_cluster>(parts(), session_, [this] { return connected(); });
@@ -40,10 +39,7 @@ class port_program final : public sim::program {
     }
     client_->operate(parts().rng);
   }
-  void read_outcome() override {
-    began();
-    client_ ? client_->wind_up() : finished(absl::OkStatus());
-  }
+  void read_outcome() override { client_ ? client_->wind_up() : finished(absl::OkStatus()); }
 
   // The port has a deadline of its own, so its errors say nothing about the session.
   void end(const absl::Status& how) {

@@ -2,8 +2,10 @@
 /// \file Sits between handles and a session, and counts the commands that have no answer yet.
 #pragma once
 
+#include "resources/handle/alarm_clock.hpp"
 #include "resources/handle/forwarding_invoker.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -12,7 +14,10 @@ namespace atomix::sim {
 
 class counting_invoker final : public resources::forwarding_invoker {
  public:
-  using forwarding_invoker::forwarding_invoker;
+  /// `on_confirmed` is told when each command that succeeds was sent, by the client's clock.
+  explicit counting_invoker(
+      std::shared_ptr<invoker> session, std::function<void(std::uint64_t)> on_confirmed = {})
+      : forwarding_invoker(std::move(session)), on_confirmed_(std::move(on_confirmed)) {}
 
   [[nodiscard]] std::size_t open_commands() const { return *open_; }
   [[nodiscard]] std::uint64_t commands() const { return commands_; }
@@ -25,14 +30,18 @@ class counting_invoker final : public resources::forwarding_invoker {
       const withdrawal& how) override {
     ++commands_;
     ++*open_;
-    auto counted = [open = open_, done = std::move(done)](absl::StatusOr<outcome> reply) {
+    const std::uint64_t sent_ms = on_confirmed_ ? clock()->now_ms() : 0;
+    auto counted = [open = open_, tell = on_confirmed_, sent_ms, done = std::move(done)](
+                       absl::StatusOr<outcome> reply) {
       --*open;
+      if (tell && reply.ok()) tell(sent_ms);
       done(std::move(reply));
     };
     inner()->withdrawable_command(resource, std::move(operation), std::move(counted), how);
   }
 
  private:
+  std::function<void(std::uint64_t)> on_confirmed_;
   std::shared_ptr<std::size_t> open_ = std::make_shared<std::size_t>(0);
   std::uint64_t commands_ = 0;
 };

@@ -21,7 +21,7 @@ count_tables tables_of(const cluster_counts& counts, run_focus focus, bool with_
       {"port_transactions", clients.port_transactions}};
   if (with_calls) {
     all[totals_table].insert(
-        {{"calls", clients.calls},
+        {{"calls", clients.calls()},
          {"acknowledged", clients.acknowledged},
          {"failed", clients.failed},
          {"unknown", clients.unknown}});

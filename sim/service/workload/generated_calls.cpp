@@ -95,7 +95,6 @@ void generated_calls::check_farewell() {
 
 void generated_calls::call_began() {
   ++open_;
-  began();
 }
 
 void generated_calls::call_ended(const absl::Status& how) {

@@ -46,10 +46,7 @@ class giving_up_program final : public generated_calls {
     if (rng.chance(1, 16)) return add_and_withdraw(delay);
     const bool closes = has_closes_ && rng.chance(1, 12);
     call_generator& use = *uses()[closes || rng.chance(1, 5) ? 0 : rng.below(uses().size())];
-    if (!wrapper().is_settled() || use.has_own_calls()) {
-      began();
-      return finished(absl::OkStatus());
-    }
+    if (!wrapper().is_settled() || use.has_own_calls()) return finished(absl::OkStatus());
     const bool is_last = has_closes_ && !closes && last_calls_.chance(1, 24);
     const bool ends_by_close = closes || is_last;
     const wrapping how = draw_wrapping(rng, ends_by_close ? wrapping::coroutine : wrapping::none);
@@ -87,7 +84,6 @@ class giving_up_program final : public generated_calls {
     static const std::string nothing = addition_of(0);
     const auto is_withdrawn = std::make_shared<bool>(false);
     as_caller().after(timeout, [is_withdrawn] { *is_withdrawn = true; });
-    began();
     session()->withdrawable_command(
         {"withdrawn", std::string{counter::type_name}},
         addition_of(1),

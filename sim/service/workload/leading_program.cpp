@@ -219,7 +219,6 @@ class leading_program final : public library_program {
         && (owners[shard] != member_id_ || turns_.table().roles[name_of_shard(shard)].running != 0))
       ++shard;
     if (shard == owners.size()) return finish_at_once();
-    began();
     lock{session(), "workers/" + name_of_shard(shard)}
         .state(consistency::atomic)
         .then([this, shard, asked = at().now(), calls = counted_, earlier = counted_->commands()](
@@ -256,7 +255,6 @@ class leading_program final : public library_program {
   // Any handle of the session may release the lock. The fence must close at once.
   void release_behind_fence(bool waits_for_release) {
     const lock mine{session(), "fence"};
-    began();
     mine.try_acquire().then([this, mine, waits_for_release](const auto& got) {
       if (got.ok() && got->has_value() && session() != nullptr)
         write_around_release(mine.grant_of(**got), waits_for_release);

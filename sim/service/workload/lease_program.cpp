@@ -2,10 +2,10 @@
 // Leases that renew themselves. A client may trust one for nine tenths of its time to live, counted
 // from when it sent the last renewal that was confirmed.
 #include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/history/counting_invoker.hpp"
 #include "sim/service/workload/library_programs.hpp"
 
 #include "resources/handle/alarm_clock.hpp"
-#include "resources/handle/forwarding_invoker.hpp"
 #include "resources/store/store.hpp"
 
 #include <absl/strings/str_format.h>
@@ -17,29 +17,6 @@
 
 namespace atomix::sim {
 namespace {
-
-/// Tells when each command that succeeds was sent, by the client's clock.
-class renewal_watch final : public resources::forwarding_invoker {
- public:
-  renewal_watch(std::shared_ptr<invoker> session, std::function<void(std::uint64_t)> on_confirmed)
-      : forwarding_invoker(std::move(session)), on_confirmed_(std::move(on_confirmed)) {}
-
-  void withdrawable_command(
-      const resource_name& resource,
-      std::string operation,
-      completion done,
-      const withdrawal& how) override {
-    auto noted = [tell = on_confirmed_, sent_ms = clock()->now_ms(), done = std::move(done)](
-                     absl::StatusOr<outcome> reply) {
-      if (reply.ok()) tell(sent_ms);
-      done(std::move(reply));
-    };
-    inner()->withdrawable_command(resource, std::move(operation), std::move(noted), how);
-  }
-
- private:
-  std::function<void(std::uint64_t)> on_confirmed_;
-};
 
 class lease_program final : public library_program {
  public:
@@ -58,9 +35,8 @@ class lease_program final : public library_program {
       return finish_at_once();
     drop();
     ttl_ms_ = rng.between(600, 2'400);
-    watch_ = std::make_shared<renewal_watch>(
+    watch_ = std::make_shared<counting_invoker>(
         session(), std::bind_front(&lease_program::on_confirmed, this, number_));
-    began();
     store<>{watch_, "leases"}
         .keep_lease(std::chrono::milliseconds{ttl_ms_})
         .then([this](const absl::StatusOr<store_lease>& made) {
@@ -106,7 +82,7 @@ class lease_program final : public library_program {
             now_ms + ttl_ms_ - ttl_ms_ / 10 - until_ms));
   }
 
-  std::shared_ptr<renewal_watch> watch_;
+  std::shared_ptr<counting_invoker> watch_;
   store_lease lease_;
   std::uint64_t number_ = 0;  // counts leases
   std::uint64_t ttl_ms_ = 0;

@@ -28,14 +28,10 @@ class library_program : public program {
   [[nodiscard]] const std::shared_ptr<invoker>& session() const { return session_; }
   [[nodiscard]] client_holdings& holdings() const { return holdings_; }
   /// Ends an operation that waits for no call.
-  void finish_at_once(const absl::Status& how = absl::OkStatus()) {
-    began();
-    finished(how);
-  }
+  void finish_at_once(const absl::Status& how = absl::OkStatus()) { finished(how); }
   /// Ends the operation with this call.
   template <class T>
   void finish_with(const future<T>& call) {
-    began();
     call.then([this](const result_t<T>& result) { finished(status_of(result)); });
   }
   void after(sim_duration delay, action then) {

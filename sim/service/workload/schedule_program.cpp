@@ -48,7 +48,6 @@ class schedule_program final : public library_program {
 
   void read_outcome() override {
     if (!has_submitted_) return finish_at_once();
-    began();
     list().cancel_key(key).then([this](const absl::StatusOr<bool>& done) {
       finished(resources::is_missing_feature(done.status()) ? absl::OkStatus() : done.status());
     });

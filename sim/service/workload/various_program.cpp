@@ -68,7 +68,6 @@ class various_program final : public generated_calls {
 
   // Closes the session, including its pending calls and listeners.
   void leave() {
-    began();
     parts().leave();
     finished(absl::OkStatus());
   }

@@ -35,13 +35,14 @@ class recording_invoker;
 class client_programs;
 
 struct workload_counts {
-  std::uint64_t calls = 0;
   std::uint64_t acknowledged = 0;
   std::uint64_t failed = 0;
   std::uint64_t unknown = 0;
   std::uint64_t sessions = 0;
   std::uint64_t transactions = 0;       ///< of list-append that have committed
   std::uint64_t port_transactions = 0;  ///< those of them that went through etcd's port
+
+  [[nodiscard]] std::uint64_t calls() const { return acknowledged + failed + unknown; }
 };
 
 /// What a program is given. The referenced objects outlive the program.
@@ -138,7 +139,6 @@ class program {
   /// Whether the session is being closed or has ended.
   [[nodiscard]] bool has_no_session() const { return leaving_ || over_; }
 
-  void began() { ++parts_.counts.calls; }
   /// Records the end of one of an operation's calls, other than the last.
   void one_ended(const absl::Status& status);
   /// Records the end of an operation's last call.

@@ -22,10 +22,7 @@ class unlucky final : public program {
   void unbind() override {}
 
  protected:
-  void operate() override {
-    began();
-    finished(unknown_outcome(absl::AbortedError("gone")));
-  }
+  void operate() override { finished(unknown_outcome(absl::AbortedError("gone"))); }
   void read_outcome() override {}
 };
 

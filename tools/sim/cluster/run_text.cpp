@@ -168,7 +168,7 @@ std::string show_run(
       counts.lost,
       counts.committed,
       cluster.clients,
-      counts.clients.calls,
+      counts.clients.calls(),
       counts.clients.acknowledged,
       counts.clients.failed,
       counts.clients.unknown,

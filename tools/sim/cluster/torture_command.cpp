@@ -75,7 +75,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
   absl::StrAppendFormat(
       &text,
       "  calls        %d: %d acknowledged, %d refused, %d unknown; %d sessions\n",
-      report.counts.calls,
+      report.counts.calls(),
       report.counts.acknowledged,
       report.counts.failed,
       report.counts.unknown,
