@@ -64,6 +64,7 @@ class simulation {
     if (options.until_event != 0) world_.halt_at(options.until_event);
   }
   ~simulation() {
+    world_.trace().read({});  // what ends the processes now is no part of the run
     if (about_.is_users) muted_.emplace();
     allow_blocking(could_block_);
     deployed_->kill_all();

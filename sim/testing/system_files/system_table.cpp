@@ -11,6 +11,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 
 #include <algorithm>
 #include <chrono>
@@ -182,8 +183,12 @@ absl::StatusOr<system_file> read_system_table(
   try {
     return read_or_throw(table, std::move(common), place_of);
   } catch (const wrong_setting& wrong) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(visible(path), ", ", place_of(*wrong.place), ": ", wrong.what()));
+    const std::string place = place_of(*wrong.place);
+    // A sentence may begin with its key, which the place may name too.
+    const std::pair<std::string, std::string> parts =
+        absl::StrSplit(wrong.what(), absl::MaxSplits(": ", 1));
+    const std::string why = place.ends_with("key " + parts.first) ? parts.second : wrong.what();
+    return absl::InvalidArgumentError(absl::StrCat(visible(path), ", ", place, ": ", why));
   }
 }
 

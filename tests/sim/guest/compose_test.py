@@ -273,7 +273,7 @@ class Input(ProjectTest):
             self.assertIn(f"compose.json, service db, key {place}: ", self.refusal(keys))
         self.assertIn("service e, key networks: addresses: db has 10.1.1.1 too", self.refusal(fixed, e=script("", **fixed)))
         waits = script("", depends_on={"db": {"condition": "service_healthy"}})
-        self.assertRegex(self.refusal({}, e=waits), "service e, key depends_on: .*db has no health check")
+        self.assertRegex(self.refusal({}, e=waits), "service e, key depends_on: db has no health check")
         self.assertRegex(self.refusal({"cap_add": ["NET_ADMIN"]}, e=script("", sysctls={"a": "1"})), "key cap_add; service e, key sysctls")
         self.assertIn("key x-atomix.services.db.calls", self.refusal({}, {"services": {"db": {"calls": "none"}}}))
         self.assertIn("key x-atomix.services.web: the project has no", self.refusal({}, {"services": {"web": {}}}))
