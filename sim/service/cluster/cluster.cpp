@@ -175,7 +175,8 @@ void cluster::start(std::size_t replica) {
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
   excuse_unsealed_corruption(m);
   m.is_stopping = m.has_closed_log = false;
-  m.starts_unreadable = m.media->fails_reads();
+  m.starts_unreadable =
+      m.media->fails_reads() || (m.damage_lasts == permanence::temporary && has_damaged_log(m));
   m.media->allow_mappings();
   m.observer->hide_corruption_of(*m.media);
   interrupt_start(m);

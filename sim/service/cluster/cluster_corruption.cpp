@@ -129,7 +129,8 @@ void cluster::excuse_unsealed_corruption(replica_state& m) {
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   excuse_unsealed_corruption(m);
-  m.starts_unreadable = m.media->fails_reads();
+  m.starts_unreadable =
+      m.media->fails_reads() || (m.damage_lasts == permanence::temporary && has_damaged_log(m));
   if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media).ok())
     note_intact(replica);
   properties_.restarted(m.number);
