@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the CPU time until `atomix sim` finds each of a dozen deep bugs, with --search and without.
+"""Measures the CPU time until `atomix sim` finds each of 18 deep bugs, with --search and without.
 
 It also searches the correct twin of each program. Exits with 1 if the search misses a bug, or blames a twin.
 """

@@ -9,7 +9,8 @@ from pathlib import Path
 RACES = ("overdraft", "double-release", "torn-read", "lost-wakeup", "aba", "early-publish")
 CRASHES = ("compaction", "unsynced-recovery", "crash-in-recovery")
 PARTITIONS = ("token", "two-phase-commit", "snapshot-transfer")
-NAMES = (*RACES, *CRASHES, *PARTITIONS)
+CLUSTERS = ("old-term-commit", "epoch-before-log", "diverged-epochs", "truncation-in-memory", "truncation-to-commit", "unsynced-catch-up")
+NAMES = (*RACES, *CRASHES, *PARTITIONS, *CLUSTERS)
 WITH_CLIENT = ("compaction", "unsynced-recovery")
 
 
@@ -23,5 +24,7 @@ def system_file(program: Path, name: str, has_bug: bool) -> str:
     arguments = f"{name} {'bug' if has_bug else 'correct'}"
     if name in PARTITIONS:
         return 'faults = "halves,isolate,one-way"\n' + role("node", program, arguments, "count = 2")
+    if name in CLUSTERS:
+        return role("node", program, arguments, "count = 3") + role("observer", program, "observer correct", "faults = false")
     client = role("client", program, "counter-client correct", "faults = false") if name in WITH_CLIENT else ""
     return role("node", program, arguments, "") + client

@@ -5,7 +5,7 @@ target_sources(guest_program PRIVATE programs/datagram_sockets.cpp programs/netl
 target_sources(guest_program PRIVATE programs/asynchronous_io.cpp programs/memory_rules.cpp programs/system_facts.cpp)
 target_link_options(guest_program PRIVATE -static)
 # The benchmark of the search: see tools/benchmarks/run search.
-add_executable(deep_bugs deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)
+add_executable(deep_bugs deep_bugs/clusters.cpp deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)
 foreach(program guest_program deep_bugs)
   target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_compile_features(${program} PRIVATE cxx_std_23)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Messages of three numbers between two nodes, over UDP.
+/// \file Messages between nodes, over UDP.
 #pragma once
 
 #include <netdb.h>
@@ -13,31 +13,55 @@
 
 namespace deep_bugs {
 
+/// Null stands for this node. The result lives as long as the process.
+inline const addrinfo* address_of(const char* node) {
+  addrinfo wanted{};
+  wanted.ai_flags = AI_PASSIVE;
+  wanted.ai_family = AF_INET;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(node, "7000", &wanted, &found) != 0) std::abort();
+  return found;
+}
+
+/// Lives as long as its process.
+template <class Message>
+class port {
+ public:
+  port() : socket_(::socket(AF_INET, SOCK_DGRAM, 0)) {
+    const addrinfo* const own = address_of(nullptr);
+    if (socket_ < 0 || ::bind(socket_, own->ai_addr, own->ai_addrlen) != 0) std::abort();
+  }
+
+  void send(const addrinfo* to, const Message& sent) const {
+    ::sendto(socket_, &sent, sizeof sent, 0, to->ai_addr, to->ai_addrlen);
+  }
+  /// Returns nothing if no message comes in time.
+  [[nodiscard]] std::optional<Message> receive(int timeout_ms) const {
+    pollfd asked{socket_, POLLIN, 0};
+    Message got;
+    if (::poll(&asked, 1, timeout_ms) != 1 || ::recv(socket_, &got, sizeof got, 0) != sizeof got)
+      return std::nullopt;
+    return got;
+  }
+
+ private:
+  int socket_;
+};
+
 struct message {
   std::int64_t kind = 0;
   std::int64_t number = 0;
   std::int64_t value = 0;
 };
 
-/// Lives as long as its process.
+/// A port that talks to one other node.
 class link {
  public:
-  explicit link(const char* other_node)
-      : socket_(::socket(AF_INET, SOCK_DGRAM, 0)), other_(find(other_node)) {
-    const addrinfo* const own = find(nullptr);
-    if (socket_ < 0 || ::bind(socket_, own->ai_addr, own->ai_addrlen) != 0) std::abort();
-  }
+  explicit link(const char* other_node) : other_(address_of(other_node)) {}
 
-  void send(const message& sent) const {
-    ::sendto(socket_, &sent, sizeof sent, 0, other_->ai_addr, other_->ai_addrlen);
-  }
-  /// Returns nothing if no message comes in time.
+  void send(const message& sent) const { port_.send(other_, sent); }
   [[nodiscard]] std::optional<message> receive(int timeout_ms) const {
-    pollfd asked{socket_, POLLIN, 0};
-    message got;
-    if (::poll(&asked, 1, timeout_ms) != 1 || ::recv(socket_, &got, sizeof got, 0) != sizeof got)
-      return std::nullopt;
-    return got;
+    return port_.receive(timeout_ms);
   }
   /// Sends a request, and waits for the reply of the same kind and number.
   [[nodiscard]] std::optional<message> ask(const message& request, int timeout_ms) const {
@@ -49,16 +73,7 @@ class link {
   }
 
  private:
-  static const addrinfo* find(const char* node) {
-    addrinfo wanted{};
-    wanted.ai_flags = AI_PASSIVE;
-    wanted.ai_family = AF_INET;
-    addrinfo* found = nullptr;
-    if (::getaddrinfo(node, "7000", &wanted, &found) != 0) std::abort();
-    return found;
-  }
-
-  int socket_;
+  port<message> port_;
   const addrinfo* other_;
 };
 
