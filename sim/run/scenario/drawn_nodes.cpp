@@ -2,8 +2,10 @@
 #include "sim/run/scenario/drawn_nodes.hpp"
 
 #include "sim/world/plans/fault_gap.hpp"
+#include "sim/world/plans/fault_rounds.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace atomix::sim {
 
@@ -54,9 +56,19 @@ scenario draw_nodes(const std::vector<user_node>& nodes, const run_options& opti
   if (knobs.chance(1, 4)) settings.grain = (100 * microsecond) << knobs.below(4);
   if (knobs.chance(1, 4)) settings.step = (5 * microsecond) << knobs.below(4);
   if (options.plan) drawn.faults = options.plan->faults(w.rng_for("faults"));
-  add_faults_of_users(w, {{0, 0, nodes}, false}, limits, options.steps.get(), drawn.faults);
-  const bool has_calls = std::ranges::any_of(nodes, &user_node::calls_a_second);
-  if (has_calls && !options.plan && !options.steps)
+  const fault_pools pools{{0, 0, nodes}, false};
+  const bool is_planned = options.plan || options.steps;
+  prng style = w.rng_for("rounds");
+  const bool has_rounds = !is_planned && style.chance(1, 3);
+  if (auto rounds = has_rounds ? draw_rounds(style, pools, limits) : std::nullopt) {
+    drawn.faults = *std::move(rounds);
+  } else {
+    add_faults_of_users(w, pools, limits, options.steps.get(), drawn.faults);
+  }
+  if (is_planned) return drawn;
+  if (std::ranges::any_of(nodes, &user_node::is_guest))
+    lengthen_a_fault(w.rng_for("long fault"), limits.duration, drawn.faults);
+  if (std::ranges::any_of(nodes, &user_node::calls_a_second))
     leave_gap_for_guests(w.rng_for("gap"), limits.duration, drawn.faults);
   return drawn;
 }

@@ -22,8 +22,14 @@ placed_fault read_placed(scenario_fields& fields, std::span<const user_node> nod
   fields.read("skip", f.skip);
   fields.read("after_ns", f.delay);
   fields.read("length_ns", f.length);
-  if (f.node >= nodes.size() || !nodes[f.node].is_guest)
+  fields.read("victims", f.victims);
+  const auto is_guest = [nodes](std::size_t node) {
+    return node < nodes.size() && nodes[node].is_guest;
+  };
+  if (!is_guest(f.node))
     fields.refuse("node", f.node, "the position of a node that runs a command");
+  if (!std::ranges::all_of(hosts_in(f.victims), is_guest))
+    fields.refuse("victims", f.victims, "one bit for each of some nodes that run a command");
   const bool holds = f.effect == placed_effect::hold;
   if (holds != is_place_of_thread(f.at.kind)) {
     fields.refuse(
@@ -32,6 +38,7 @@ placed_fault read_placed(scenario_fields& fields, std::span<const user_node> nod
         holds ? "instruction or system-call for a hold" : "file-call, unsynced-output or line");
   }
   if (holds && f.delay != 0) fields.refuse("after_ns", f.delay, "0 for a hold");
+  if (holds && f.victims != 0) fields.refuse("victims", f.victims, "0 for a hold");
   fields.expect_no_others();
   return f;
 }
@@ -42,6 +49,7 @@ nlohmann::ordered_json json_of_placed(const placed_fault& f) {
   nlohmann::ordered_json j;
   j["effect"] = placed_effect_names.at(static_cast<std::size_t>(f.effect));
   j["node"] = f.node;
+  if (f.victims != 0) j["victims"] = f.victims;
   j["start_ns"] = f.start;
   j["skip"] = f.skip;
   j["after_ns"] = f.delay;

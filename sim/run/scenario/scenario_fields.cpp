@@ -64,6 +64,7 @@ constexpr number_field number_fields[] = {
     {"after_ns", 0, duration_max, needed},
     {"length_ns", 0, duration_max, needed},
     // The further fields of a placed fault.
+    {"victims", 0, bits_of(0, user_nodes_max), may_be_absent},
     {"offset", 0, no_limit, may_be_absent},
     {"code", 0, 0xffff'ffff, may_be_absent},
     // The fields of a call.

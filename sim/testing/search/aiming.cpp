@@ -2,6 +2,8 @@
 #include "sim/testing/search/aiming.hpp"
 
 #include "sim/world/engine/world.hpp"
+#include "sim/world/plans/fault_gap.hpp"
+#include "sim/world/plans/fault_rounds.hpp"
 
 #include "raft/base/prng.hpp"
 
@@ -43,18 +45,22 @@ class aimer {
       interruptions_.push_back(placed_effect::isolation);
     for (std::size_t node = 0; node < run_.nodes.size(); ++node)
       if (run_.nodes[node].is_guest && run_.nodes[node].has_faults) targets_.push_back(node);
+    for (const std::uint64_t hosts : sim::fault_pools{run_.hosts(), false}.clusters_of_guests())
+      clusters_.push_back(hosts >> run_.hosts().first_node());
   }
 
   sim::scenario take() && {
-    // Of eight runs, one keeps only its ordinary faults.
+    // The first style keeps only the ordinary faults.
     std::vector<void (aimer::*)()> styles{nullptr};
     if (knows(place_kind::system_call)) styles.push_back(&aimer::hold_at_system_calls);
     if (knows(place_kind::instruction))
       styles.insert(styles.end(), 3, &aimer::hold_at_instructions);
     if (knows(place_kind::file_call) && !crashes_.empty())
       styles.insert(styles.end(), 2, &aimer::crash_at_files);
-    if (knows(place_kind::line) && crashes_.size() + interruptions_.size() != 0)
+    if (knows(place_kind::line) && crashes_.size() + interruptions_.size() != 0) {
       styles.push_back(&aimer::interrupt);
+      if (!clusters_.empty()) styles.insert(styles.end(), 3, &aimer::hunt_members);
+    }
     if (const auto style = one_of(styles)) (this->*style)();
     std::ranges::stable_sort(run_.placed, {}, &sim::placed_fault::start);
     return std::move(run_);
@@ -83,6 +89,13 @@ class aimer {
     const known_place& first = *one_of(places);
     const known_place& second = *one_of(places);
     return second.*count < first.*count ? second : first;
+  }
+  // Some places cannot be reached again, so only half of the draws prefer one without a fault.
+  const sim::program_place& next_of(
+      std::span<const known_place* const> places, std::uint64_t known_place::* count) {
+    place_list fresh{places.begin(), places.end()};
+    std::erase_if(fresh, [](const known_place* each) { return each->fired != 0; });
+    return *(!fresh.empty() && rng_.chance(1, 2) ? *one_of(fresh) : rarer_of(places, count)).at;
   }
   void keep_ordinary_faults(std::uint64_t in_quarters) {
     if (rng_.chance(in_quarters, 4) || limits_.keeps_faults) return;
@@ -169,6 +182,17 @@ class aimer {
     return rng_.below(run_.time * 3 / 4);
   }
 
+  // A sync that runs beside the output must not end before the power cut.
+  void slow_down_syncs(const sim::placed_fault& cut) {
+    if (limits_.keeps_faults || !allows({sim::fault_kind::slow_disk})) return;
+    sim::fault slow{sim::fault_kind::slow_disk, cut.start, run_.time / 4};
+    slow.aim = sim::fault_aim::hosts;
+    slow.group = sim::bit_of(run_.hosts().first_node() + cut.node);
+    slow.detail = rng_.below(24);
+    std::vector<sim::fault>& all = run_.faults.faults;
+    all.insert(std::ranges::upper_bound(all, slow.start, {}, &sim::fault::start), slow);
+  }
+
   void crash_at_files() {
     keep_ordinary_faults(1);
     const bool cuts_power = crashes_.back() == placed_effect::power_cut;
@@ -179,9 +203,13 @@ class aimer {
       const auto places =
           places_of(node, follows_output ? place_kind::unsynced_output : place_kind::file_call);
       if (places.empty()) continue;
-      const sim::program_place& at = *rarer_of(places, &known_place::fired).at;
+      const sim::program_place& at = next_of(places, &known_place::fired);
       const placed_effect effect = follows_output ? placed_effect::power_cut : one_of(crashes_);
-      add_with_causes({node, next_start(), at, 0, effect, downtime(), delay_at(at)});
+      sim::placed_fault f{node, next_start(), at, 0, effect, downtime(), delay_at(at)};
+      if (follows_output && rng_.chance(1, 2)) slow_down_syncs(f);
+      // Copies on the peers would hide the loss.
+      if (follows_output && rng_.chance(1, 2)) f.victims = victims_of(f, spread::all);
+      add_with_causes(f);
     }
   }
 
@@ -190,16 +218,74 @@ class aimer {
     keep_ordinary_faults(3);
     for (std::uint64_t left = 2U << rng_.below(3); left > 0; --left) {
       const std::size_t node = one_of(targets_);
-      const bool crashes = interruptions_.empty() || (!crashes_.empty() && rng_.chance(1, 3));
+      const bool crashes = draws_crash();
       const bool is_at_file =
           !crashes && !places_of(node, place_kind::file_call).empty() && rng_.chance(1, 4);
       const auto places = places_of(node, is_at_file ? place_kind::file_call : place_kind::line);
       if (places.empty()) continue;
-      sim::placed_fault f{node, next_start(), *rarer_of(places, &known_place::hits).at};
-      f.effect = one_of(crashes ? crashes_ : interruptions_);
-      f.length = crashes ? downtime() : 1 + rng_.below(250 * millisecond << rng_.below(5));
-      if (rng_.chance(1, 2)) f.delay = rng_.below(millisecond << rng_.below(7));
+      sim::placed_fault f{node, next_start(), next_of(places, &known_place::hits)};
+      draw_effect(f, crashes);
+      f.victims = victims_of(f, draw_spread());
       add_with_causes(f);
+    }
+  }
+
+  bool draws_crash() { return interruptions_.empty() || (!crashes_.empty() && rng_.chance(1, 3)); }
+
+  void draw_effect(sim::placed_fault& f, bool crashes) {
+    f.effect = one_of(crashes ? crashes_ : interruptions_);
+    f.length = crashes ? downtime() : 1 + rng_.below(250 * millisecond << rng_.below(5));
+    if (rng_.chance(1, 2)) f.delay = rng_.below(millisecond << rng_.below(7));
+  }
+
+  // --- Clusters
+
+  // Whom a fault hits, seen from the node at its place.
+  enum class spread : std::uint8_t { self, one_peer, all_peers, all };
+
+  spread draw_spread() {
+    using enum spread;
+    return one_of(std::array{self, self, self, one_peer, one_peer, all_peers, all});
+  }
+
+  std::uint64_t victims_of(const sim::placed_fault& f, spread how) {
+    const std::uint64_t self = sim::bit_of(f.node);
+    const auto own =
+        std::ranges::find_if(clusters_, [self](std::uint64_t each) { return (each & self) != 0; });
+    if (own == clusters_.end() || how == spread::self) return 0;
+    if (how == spread::one_peer) return sim::draw_one_of(rng_, *own & ~self);
+    return how == spread::all ? *own : *own & ~self;
+  }
+
+  void play_rounds() {
+    if (limits_.keeps_faults) return;
+    auto rounds =
+        sim::draw_rounds(rng_.fork(), {run_.hosts(), false}, {run_.time, 0, 0, limits_.kinds});
+    if (!rounds) return;
+    if (!run_.calls.empty()) sim::leave_gap_for_guests(rng_.fork(), run_.time, *rounds);
+    keep_ordinary_faults(0);
+    run_.faults.faults.append_range(rounds->faults);
+    std::ranges::stable_sort(run_.faults.faults, {}, &sim::fault::start);
+  }
+
+  // One fault waits for a line on all members, several times. If the line tells of a new role, the
+  // fault makes the next member take that role, which is then hit in turn.
+  void hunt_members() {
+    play_rounds();
+    const std::vector<sim::host_id> members = sim::hosts_in(one_of(clusters_));
+    const auto places = places_of(members.front(), place_kind::line);
+    for (std::uint64_t left = places.empty() ? 0 : 1 + rng_.below(2); left > 0; --left) {
+      sim::placed_fault f{.at = next_of(places, &known_place::hits)};
+      draw_effect(f, draws_crash());
+      const spread how = draw_spread();
+      for (std::uint64_t times = 2 + rng_.below(3); times > 0; --times) {
+        f.start = rng_.below(run_.time * 3 / 4);
+        for (const std::size_t node : members) {
+          f.node = node;
+          f.victims = victims_of(f, how);
+          run_.placed.push_back(f);
+        }
+      }
     }
   }
 
@@ -208,6 +294,7 @@ class aimer {
   const aiming_limits& limits_;
   prng rng_;
   std::vector<std::size_t> targets_;
+  std::vector<std::uint64_t> clusters_;  // bits: the positions of their nodes
   std::vector<placed_effect> crashes_;
   std::vector<placed_effect> interruptions_;
 };

@@ -103,13 +103,15 @@ void node_places::reach(const program_place& at, bool follows_crash) {
   const placed_fault* const fired = take_fault_at(at);
   if (fired != nullptr || at.kind == place_kind::file_call) last_place_ = at;
   if (fired == nullptr) return;
-  is_crash_told_ |= crashes(*fired);
-  tell(words_of_effect(*fired));
+  for (const std::size_t victim : hosts_in(fired->hit_nodes())) {
+    const std::string where = victim == position_ ? "" : " (on " + node_.name + ")";
+    tell(setup_.nodes[victim], words_of_effect(*fired) + where);
+  }
 }
 
-void node_places::tell(const std::string& event) {
+void node_places::tell(const user_node& about, const std::string& event) {
   if (setup_.explains)
-    setup_.notes.events.push_back({setup_.clock.now(), node_.name + " " + event});
+    setup_.notes.events.push_back({setup_.clock.now(), about.name + " " + event});
 }
 
 std::optional<sim_duration> node_places::on_thread_at(
@@ -141,13 +143,16 @@ void node_places::on_start(bool is_ready) {
   started_at_ = setup_.clock.now();
   is_ready_ = is_ready;
   has_crashed_ = false;
-  is_crash_told_ = false;
   last_file_call_.clear();
 }
 
 void node_places::on_crash(bool has_power) {
-  if (!has_crashed_ && !is_crash_told_)
-    tell(has_power ? "went down, without a power cut" : "lost power");
+  const bool is_told = std::ranges::any_of(setup_.notes.fired, [this](const fired_fault& each) {
+    const placed_fault& f = setup_.faults[each.position];
+    return each.at >= started_at_ && crashes(f) && (f.hit_nodes() & bit_of(position_)) != 0;
+  });
+  if (!has_crashed_ && !is_told)
+    tell(node_, has_power ? "went down, without a power cut" : "lost power");
   has_crashed_ = true;
   last_crash_.reset();
   if (last_place_)

@@ -24,7 +24,8 @@ namespace atomix::sim {
 struct place_setup {
   const world& clock;
   std::span<const placed_fault> faults;  ///< sorted by start
-  sim_time end = 0;                      ///< of the time with faults
+  std::span<const user_node> nodes;
+  sim_time end = 0;  ///< of the time with faults
   place_learning learning = place_learning::nothing;
   bool explains = false;
   place_notes& notes;
@@ -77,7 +78,7 @@ class node_places {
   /// Returns the fault that fires now, if one does.
   [[nodiscard]] const placed_fault* take_fault_at(const program_place& at);
   void reach(const program_place& at, bool follows_crash);
-  void tell(const std::string& event);
+  void tell(const user_node& about, const std::string& event);
   [[nodiscard]] bool is_recovering() const;
 
   place_setup setup_;
@@ -90,7 +91,6 @@ class node_places {
 
   bool is_ready_ = true;      // the places begin to matter when all guests are
   bool has_crashed_ = false;  // the guest runs on until the end of its turn, without any effect
-  bool is_crash_told_ = false;
   std::size_t new_lines_ = 0;
   std::uint64_t life_ = 0;
   sim_time started_at_ = 0;

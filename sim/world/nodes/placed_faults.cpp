@@ -50,6 +50,7 @@ void placed_faults::begin(
   const place_setup setup{
       world_,
       plan,
+      stage.nodes(),
       end,
       learning,
       explains,
@@ -73,10 +74,11 @@ void placed_faults::strike(const placed_fault& placed) {
   fault f{.kind = kind_of(placed.effect), .start = world_.now() + placed.delay};
   f.duration = placed.length;
   f.aim = fault_aim::hosts;
-  f.group = bit_of(host);
+  f.group = placed.hit_nodes() << actions_.hosts().first_node();
   history.note_fault(f);
   const bool crashes = f.kind == fault_kind::killed || f.kind == fault_kind::power_loss;
-  if (crashes && placed.at.kind == place_kind::file_call && placed.delay == 0)
+  if (crashes && placed.at.kind == place_kind::file_call && placed.delay == 0
+      && placed.victims == 0)
     return faults_.crash_in_present_call(f);
   actions_.schedule(placed.delay, [this, f] { faults_.begin(f); });
 }

@@ -11,11 +11,6 @@
 namespace atomix::sim {
 namespace {
 
-std::uint64_t draw_one_of(prng& rng, std::uint64_t hosts) {
-  const std::vector<host_id> all = hosts_in(hosts);
-  return bit_of(all[rng.below(all.size())]);
-}
-
 // Draws a subset of `hosts`. It is usually a minority, and sometimes more.
 std::uint64_t draw_some_of(prng& rng, std::uint64_t hosts) {
   const auto count = static_cast<std::uint64_t>(std::popcount(hosts));
@@ -58,6 +53,11 @@ std::vector<fault> draw_name_outages(prng rng, const plan_limits& limits) {
 
 }  // namespace
 
+std::uint64_t draw_one_of(prng& rng, std::uint64_t hosts) {
+  const std::vector<host_id> all = hosts_in(hosts);
+  return bit_of(all[rng.below(all.size())]);
+}
+
 bool fault_pools::pool::takes(fault_kind kind) const {
   if (damages_disk(kind)) return has_disk_damage;
   if (kind == fault_kind::firewall && are_guests) return false;  // they have their own TCP
@@ -84,6 +84,13 @@ bool fault_pools::can_hit(fault_kind kind) const {
   return std::ranges::any_of(pools_, [kind](const pool& each) { return each.takes(kind); });
 }
 
+std::vector<std::uint64_t> fault_pools::clusters_of_guests() const {
+  std::vector<std::uint64_t> all;
+  for (const pool& each : pools_)
+    if (each.are_guests && std::popcount(each.hosts) > 1) all.push_back(each.hosts);
+  return all;
+}
+
 fault fault_pools::aim(prng& rng, const fault& drawn) const {
   std::uint64_t all = 0;
   for (const pool& each : pools_)
@@ -100,7 +107,7 @@ fault fault_pools::aim(prng& rng, const fault& drawn) const {
       f.others = one;
       [[fallthrough]];
     case fault_kind::halves:
-      f.group = rng.next() & bits_of(0, hosts_);
+      f.group = rng.next() & all_hosts();
       break;
     case fault_kind::partial:
       f.group = draw_some_of(rng, peers);

@@ -20,6 +20,9 @@ namespace atomix::sim {
   return costs_replicas(kind) || kind == fault_kind::emptied_disk;
 }
 
+/// Returns the bit of one of the hosts. Requires: there is one.
+[[nodiscard]] std::uint64_t draw_one_of(prng& rng, std::uint64_t hosts);
+
 /// Groups of users' hosts that faults treat alike: the nodes of a role, or all clients with
 /// processes.
 class fault_pools {
@@ -27,6 +30,9 @@ class fault_pools {
   /// `has_processes`: users' processes run on the hosts of the clients.
   fault_pools(const host_counts& hosts, bool has_processes);
 
+  [[nodiscard]] std::uint64_t all_hosts() const { return bits_of(0, hosts_); }
+  /// Returns the hosts of each pool that has several guests.
+  [[nodiscard]] std::vector<std::uint64_t> clusters_of_guests() const;
   /// Whether a drawn fault of this kind can hit one of them.
   [[nodiscard]] bool can_hit(fault_kind kind) const;
   /// Returns `drawn`, aimed at some of these hosts. Requires: `can_hit(drawn.kind)`.

@@ -6,8 +6,10 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -44,13 +46,17 @@ std::string without_numbers(std::string_view text) {
 std::string placed_text(std::span<const placed_fault> faults, std::span<const user_node> nodes) {
   std::string text;
   for (const placed_fault& f : faults) {
+    std::vector<std::string> victims;
+    for (const std::size_t node : hosts_in(f.hit_nodes()))
+      victims.push_back(nodes[node].name);
     absl::StrAppendFormat(
         &text,
-        "%s for %s  %-15s %s, %s%s%s\n",
+        "%s for %s  %-15s %s, %s%s%s%s\n",
         show_time(f.start),
         show_time(f.length),
         std::string{placed_effect_names.at(static_cast<std::size_t>(f.effect))},
-        nodes[f.node].name,
+        absl::StrJoin(victims, " "),
+        f.victims == 0 ? "" : "with " + nodes[f.node].name + " ",
         f.delay == 0 ? "" : show_time(f.delay) + " ",
         f.at.words(),
         f.skip == 0 ? "" : absl::StrCat(" (number ", f.skip + 1, ")"));

@@ -58,7 +58,10 @@ struct placed_fault {
   placed_effect effect = placed_effect::hold;
   sim_duration length = 0;  ///< of the hold, the pause or the isolation, or until the restart
   sim_duration delay = 0;   ///< between the place and the effect; 0 for a hold
+  /// Bits: the positions of the nodes that it hits. 0: the node at the place, as for every hold.
+  std::uint64_t victims = 0;
 
+  [[nodiscard]] std::uint64_t hit_nodes() const { return victims == 0 ? bit_of(node) : victims; }
   friend bool operator==(const placed_fault&, const placed_fault&) = default;
 };
 

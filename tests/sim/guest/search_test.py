@@ -11,7 +11,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from systems import HERE, INVALID, SIM, VALID, SystemTest
+from systems import BAD_ARGUMENTS, HERE, INVALID, SIM, VALID, SystemTest
 
 ROOT = HERE.parents[2]
 sys.path.insert(0, str(ROOT / "tools/benchmarks"))
@@ -19,6 +19,7 @@ import deep_bugs  # noqa: E402
 
 PROGRAM = Path(os.environ["DEEP_BUGS"])
 UNTIL_FOUND = ("--search", "--seeds", "1..3000", "--stop-at-first", "--jobs", 2)
+OF_ONE_OR_TWO_NODES = [name for name in deep_bugs.NAMES if name not in deep_bugs.CLUSTERS]
 NOT_SHRUNK = ("--shrink-tries", 0)
 RACE_IN_GO = """package main
 import ("fmt"; "math/rand"; "sync/atomic"; "time")
@@ -42,7 +43,7 @@ class Search(SystemTest):
         return json.loads((self.folder / "found.json").read_text())
 
     def test_each_bug_is_found_and_replays_from_its_file(self):
-        for name in deep_bugs.NAMES:
+        for name in (*OF_ONE_OR_TWO_NODES, "epoch-before-log", "truncation-in-memory"):
             with self.subTest(name):
                 self.write_twin(name)
                 (group,) = self.search(*UNTIL_FOUND, *NOT_SHRUNK)["groups"]
@@ -50,7 +51,7 @@ class Search(SystemTest):
                 self.assertIn(group["sentence"], self.play("--replay", group["scenario_file"], code=INVALID))
 
     def test_no_twin_is_blamed(self):
-        for name in deep_bugs.NAMES:
+        for name in (*OF_ONE_OR_TWO_NODES, deep_bugs.CLUSTERS[0]):  # the clusters have one twin
             with self.subTest(name):
                 self.write_twin(name, has_bug=False)
                 found = self.search("--search", "--seeds", "1..60", "--jobs", 2, code=VALID)
@@ -82,6 +83,18 @@ class Search(SystemTest):
         self.write_twin("unsynced-recovery")
         (group,) = self.search(*UNTIL_FOUND)["groups"]
         self.assertRegex(group["cause"], r"node1 was killed (.|\n)*a power cut of node1 lost writes:\n.*log")
+
+    def test_a_fault_at_a_line_hits_the_victims_that_its_scenario_names(self):
+        self.write_twin("truncation-in-memory")
+        (group,) = self.search(*UNTIL_FOUND, *NOT_SHRUNK)["groups"]
+        file = self.folder / group["scenario_file"]
+        scenario = json.loads(file.read_text())
+        kill = {"effect": "kill", "start_ns": 0, "skip": 0, "after_ns": 0, "length_ns": 10**8, "at": "line", "place": "ready"}
+        restart = {"kind": "kill", "start_ns": 10**9, "duration_ns": 10**8, "target": 0, "group": 1, "detail": 0, "aim": "hosts"}
+        file.write_text(json.dumps({**scenario, "faults": [restart], "placed_faults": [{**kill, "node": 0, "victims": 0b100}]}))
+        self.assertEqual(re.findall(r"FAULT +kill: (node\d)", self.play("--replay", file, "--trace", code=VALID)), ["node1", "node3"])
+        file.write_text(json.dumps({**scenario, "placed_faults": [{**kill, "node": 0, "victims": 0b10000}]}))
+        self.assertIn("placed_faults[0].victims", self.play("--replay", file, code=BAD_ARGUMENTS))
 
     def test_a_stripped_program_is_held(self):
         stripped = shutil.copy(PROGRAM, self.folder)
