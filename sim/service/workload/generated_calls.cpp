@@ -93,10 +93,6 @@ void generated_calls::check_farewell() {
     each->session_over();
 }
 
-void generated_calls::call_began() {
-  ++open_;
-}
-
 void generated_calls::call_ended(const absl::Status& how) {
   if (--open_ != 0) return one_ended(how);
   if (!looks() || !how.ok() || ++looked_ == uses_.size()) return finished(how);

@@ -43,7 +43,7 @@ class generated_calls : public program, private calling_client {
 
  private:
   // The interface for the generators.
-  void call_began() override;
+  void call_began() override { ++open_; }
   void call_ended(const absl::Status& how) override;
   void after(sim_duration delay, std::function<void()> then) override;
   [[nodiscard]] sim_time present_time() override { return at().now(); }

@@ -2,6 +2,8 @@
 #include "sim/service/operator/invariants/endless_work.hpp"
 
 #include "actors/base/parse.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
 
@@ -24,6 +26,14 @@ bool is_of_recovery(exchange kind) {
   using enum exchange;
   return kind == hello || kind == pre_vote || kind == vote || kind == timeout_now
          || kind == log_begins;
+}
+
+// A member whose disk is too small for its sender's snapshot needs an operator.
+bool has_snapshot_beyond(const disk& sender, std::uint64_t room) {
+  const auto copy = sender.copy_of_media();
+  return std::ranges::any_of(data_files(*copy), [&](const std::string& name) {
+    return name.ends_with(".snapshot") && read_data_file(*copy, name).size() > room;
+  });
 }
 
 }  // namespace
@@ -52,7 +62,12 @@ void endless_work::on_frame(const arriving_frame& frame) {
   const sim_time before = now - std::min(now, time_to_find_back);
   const bool is_quiet =
       quiet_.holds_at(now) && quiet_.holds_at(before) && context_.last_long_transfer() < before;
-  if (is_quiet && is_new_round && ++rounds_in_window_ > rounds_in_window_max)
+  if (!is_quiet || !is_new_round) return;
+  const std::uint64_t room = context_.cluster.disk_of(frame.to).free_bytes();
+  if (*kind == exchange::log_begins
+      && has_snapshot_beyond(context_.cluster.disk_of(frame.from), room))
+    return count_exempt(conditional::space_limit);
+  if (++rounds_in_window_ > rounds_in_window_max)
     report("again and again, although the last fault is long over");
 }
 
