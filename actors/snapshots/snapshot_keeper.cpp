@@ -127,6 +127,12 @@ void adopt(
 bool ask_others(snapshots_self self, const snapshot_due& due) {
   auto& s = self->state;
   if (!due.leads || s.others.empty() || s.states_differ) return false;
+  // A leader that still applies its backlog may have fetched a later snapshot already.
+  if (due.applied <= s.parts.newest.index && !s.sender->is_newest_damaged()) {
+    s.bytes_covered = due.bytes_applied;
+    plan_next(self);
+    return true;
+  }
   const bool is_under_way = s.fetcher->makes_progress();
   s.failed_attempts = is_under_way ? 0 : s.failed_attempts + 1;
   const bool gives_up = s.failed_attempts > attempts_max;
