@@ -14,7 +14,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from deep_bugs import NAMES, system_file
+from deep_bugs import CLUSTERS, NAMES, system_file
 from doc_tables import as_markdown
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -45,6 +45,7 @@ def main() -> int:
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(NAMES)}")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="default: build/release")
     parser.add_argument("--budget", default="10s", help="of each campaign; default: 10s")
+    parser.add_argument("--cluster-budget", default="2m", help="the same for the bugs of clusters; default: 2m")
     parser.add_argument("--trials", type=int, default=3, help="campaigns with other seeds, whose median counts; default: 3")
     given = parser.parse_args()
     if unknown := set(given.names) - set(NAMES):
@@ -57,7 +58,8 @@ def main() -> int:
     rows: list[list[str]] = []
     is_good = True
     for name in given.names or NAMES:
-        trials = [["--budget", given.budget, "--seed", str(1 + trial * 1_000_000)] for trial in range(given.trials)]
+        budget = given.cluster_budget if name in CLUSTERS else given.budget
+        trials = [["--budget", budget, "--seed", str(1 + trial * 1_000_000)] for trial in range(given.trials)]
         aimed = [time_to_failure(build, name, True, ["--search", *flags]) for flags in trials]
         blind = [time_to_failure(build, name, True, flags) for flags in trials]
         twin_passes = time_to_failure(build, name, False, ["--search", *trials[0]]) is None

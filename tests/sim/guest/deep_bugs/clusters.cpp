@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bugs that need several faults on several members, in order. Three members run Raft, and each
+// Bugs that need several members to lead in turn. Three members run Raft, and each
 // leader tells an observer what is committed, as it would tell its clients.
 #include <algorithm>
 #include <array>
