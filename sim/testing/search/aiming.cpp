@@ -278,14 +278,17 @@ class aimer {
       sim::placed_fault f{.at = next_of(places, &known_place::hits)};
       draw_effect(f, draws_crash());
       const spread how = draw_spread();
-      for (std::uint64_t times = 2 + rng_.below(3); times > 0; --times) {
-        f.start = rng_.below(run_.time * 3 / 4);
-        for (const std::size_t node : members) {
-          f.node = node;
-          f.victims = victims_of(f, how);
-          run_.placed.push_back(f);
-        }
-      }
+      for (std::uint64_t times = 2 + rng_.below(3); times > 0; --times)
+        add_on_each(members, f, how);
+    }
+  }
+
+  void add_on_each(const std::vector<sim::host_id>& members, sim::placed_fault f, spread how) {
+    f.start = rng_.below(run_.time * 3 / 4);
+    for (const std::size_t node : members) {
+      f.node = node;
+      f.victims = victims_of(f, how);
+      run_.placed.push_back(f);
     }
   }
 

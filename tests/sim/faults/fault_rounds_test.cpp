@@ -39,12 +39,13 @@ TEST(fault_rounds, need_a_cluster_and_a_fitting_kind) {
 
 TEST(fault_rounds, keep_to_the_members_the_kinds_and_the_time) {
   for (const sim_duration time : {100 * millisecond, second, 10 * second, 300 * second}) {
+    const auto is_within = [time](const fault& f) {
+      const bool hits_members = f.group != 0 && f.group < 8 && std::popcount(f.group) <= 2;
+      return hits_members && usual.contains(f.kind) && f.start + f.duration <= time;
+    };
     for (const fault_plan& plan : drawn_rounds(guests(3), time, usual)) {
       EXPECT_TRUE(std::ranges::is_sorted(plan.faults, {}, &fault::start));
-      EXPECT_TRUE(std::ranges::all_of(plan.faults, [time](const fault& f) {
-        const bool hits_members = f.group != 0 && f.group < 8 && std::popcount(f.group) <= 2;
-        return hits_members && usual.contains(f.kind) && f.start + f.duration <= time;
-      }));
+      EXPECT_TRUE(std::ranges::all_of(plan.faults, is_within));
     }
   }
 }

@@ -96,7 +96,8 @@ class member {
   void store(int index, std::span<const int> entries) {
     std::vector<record> records;
     for (const int term : entries) {
-      if (++index <= last() && term_at(index) == term) continue;
+      ++index;
+      if (index <= last() && term_at(index) == term) continue;
       if (index <= last()) say(std::format("truncates its log at {}", index));
       cut_behind(index - 1);
       log_.push_back(term);
