@@ -124,6 +124,8 @@ class attachments {
   /// Null unless the session is attached to this connection.
   [[nodiscard]] attachment* find(session_id session, net::connection_id connection);
   [[nodiscard]] std::map<session_id, net::connection_id> connected() const;
+  /// Whether a session on this connection still waits for the events that it has missed.
+  [[nodiscard]] bool awaits_events(net::connection_id connection) const;
   [[nodiscard]] bool is_connected(session_id session) const {
     const auto found = by_session_.find(session);
     return found != by_session_.end() && !found->second.connection().is_none();

@@ -194,6 +194,10 @@ void on_applied(gateway_self self, applied_output& out) {
     log_change(s, change);
   deliver_results(self, out);
   deliver_session_changes(self, out);
+  if (!s.held_answers.answers.empty()) {
+    query_answers held = std::exchange(s.held_answers, {});
+    on_answers(self, held);
+  }
   for (const session_id session : out.overflowed)
     if (s.leads()) expire_slow_consumer(self, session);
   // A disconnected client acknowledges its events when it attaches again.
@@ -206,7 +210,12 @@ void on_applied(gateway_self self, applied_output& out) {
 
 void on_answers(gateway_self self, query_answers& in) {
   add_labels(self->state, in);
-  for (const query_answer& a : in.answers) {
+  for (query_answer& a : in.answers) {
+    // A session may attach again on the same connection while its query is under way.
+    if (self->state.sessions.awaits_events(a.connection)) {
+      self->state.held_answers.answers.push_back(std::move(a));
+      continue;
+    }
     // After a leader change the answer could overtake events that it already reflects.
     if (!self->state.reads.complete(a.connection, a.id)) continue;
     if (must_be_asked_again(self->state, a)) continue;

@@ -67,6 +67,7 @@ void on_leadership(gateway_self self, leadership now) {
   s.keep_alives = {};
   s.proposal = {};
   s.reads.clear();
+  s.held_answers = {};
   forget_faces(self);
   for (const auto& [id, client] : s.clients)
     if (client.has_hello) redirect(self, id);

@@ -59,6 +59,7 @@ struct gateway_state {
   std::uint64_t now_ms = 0;  ///< when the handling of the current message began
   keep_alive_batch keep_alives;
   read_queue reads;
+  query_answers held_answers;  ///< their connections wait for missed events
   std::shared_ptr<direct_reads::admission> direct;
   proposals proposal;  ///< the commands gathered in this turn
   actors::responses responses;
