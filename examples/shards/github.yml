@@ -13,7 +13,9 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: ./install.sh
-      - run: atomix sim --system system.toml --search --budget 30m --seed ${{ github.run_number }}000000 --out results --shard ${{ matrix.number }}/4
+      - uses: actions/cache/restore@v4
+        with: {path: corpus, key: "corpus-${{ github.run_id }}", restore-keys: corpus-}
+      - run: atomix sim --system system.toml --search --budget 30m --corpus corpus --out results --shard ${{ matrix.number }}/4
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: "shard-${{ matrix.number }}", path: results}
@@ -26,7 +28,10 @@ jobs:
       - run: ./install.sh
       - uses: actions/download-artifact@v4
         with: {pattern: "shard-*", path: results, merge-multiple: true}
-      - run: atomix sim merge results --junit results/junit.xml
+      - run: atomix sim merge results --junit results/junit.xml --corpus corpus
+      - uses: actions/cache/save@v4
+        if: always()
+        with: {path: corpus, key: "corpus-${{ github.run_id }}"}
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: report, path: results}

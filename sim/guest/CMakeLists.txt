@@ -38,7 +38,7 @@ list(TRANSFORM generated PREPEND "${CMAKE_CURRENT_BINARY_DIR}/")
 add_custom_command(
   OUTPUT ${generated}
   COMMAND "${CMAKE_COMMAND}" "-DCOMPILER=${CMAKE_CXX_COMPILER}" "-DROOT=${PROJECT_SOURCE_DIR}" -P "${CMAKE_CURRENT_SOURCE_DIR}/generate.cmake"
-  DEPENDS generate.cmake tracing/vdso/vdso.cpp tracing/vdso/vdso.ld tracing/clock_page.hpp
+  DEPENDS generate.cmake tracing/vdso/vdso.cpp tracing/vdso/vdso.ld tracing/clock_page.hpp tracing/edge_map.hpp
           kernel/sdk/library.cpp kernel/sdk/stop_faults.cpp kernel/sdk/requests.hpp
   VERBATIM)
 add_custom_target(atomix_guest_lists DEPENDS ${generated})

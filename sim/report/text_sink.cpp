@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <system_error>
 #include <utility>
 
@@ -73,6 +74,17 @@ absl::Status file_error(std::string_view verb, const std::string& path, int erro
     default:
       return absl::UnavailableError(what + " Check the disk, then write the report again.");
   }
+}
+
+absl::Status replace_file(const std::string& path, std::string_view text) {
+  const std::string beside = path + "." + std::to_string(::getpid());
+  file_sink out{beside};
+  out.write(text);
+  absl::Status status = out.close();
+  if (status.ok() && ::rename(beside.c_str(), path.c_str()) != 0)
+    status = file_error("replace", path, errno);
+  if (!status.ok()) ::unlink(beside.c_str());
+  return status;
 }
 
 }  // namespace atomix::sim

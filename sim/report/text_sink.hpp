@@ -48,6 +48,9 @@ class file_sink final : public text_sink {
   int fd_ = -1;
 };
 
+/// Writes the text beside the file, and renames it. So a reader sees the old text or the new one.
+[[nodiscard]] absl::Status replace_file(const std::string& path, std::string_view text);
+
 /// Returns an error that says what failed on which path, why, and the remedy. `error` is an errno
 /// value.
 [[nodiscard]] absl::Status file_error(std::string_view verb, const std::string& path, int error);

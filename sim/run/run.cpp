@@ -22,7 +22,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <utility>
+#include <vector>
 
 namespace atomix::sim {
 namespace {
@@ -33,8 +35,9 @@ constexpr sim_duration calm_time_of_nodes = 3 * second;
 /// The parts of a run, in the order of their construction.
 class simulation {
  public:
-  simulation(const scenario& what, const run_options& options)
+  simulation(const scenario& what, const run_options& options, branch_point branch = {})
       : options_(options),
+        branch_point_(std::move(branch)),
         scenario_(what),
         about_(*options.about),
         world_(what.seed),
@@ -80,6 +83,7 @@ class simulation {
     const bool has_guests = !processes_.guests().have_all_reached(guest_phase::ready);
     if (has_guests) until_broken([this] { start_guests(); });
     schedule_.run_plan(scenario_.faults);
+    place_of_branch_ = world_.keep_place();
     deployed_->on_faults_scheduled();
     until_broken([this, has_guests] { go_through(has_guests); });
     if (options_.calm_end && !is_interrupted()) {
@@ -89,6 +93,7 @@ class simulation {
       system_->judge();
       if (!world_.halted()) until_broken([this] { deployed_->after_judgement(); });
     }
+    if (branch_) report.scenario = *branch_;
     fill(report);
     if (recorder_ != nullptr) report.record = record_of(report);
     return report;
@@ -159,16 +164,49 @@ class simulation {
     constexpr const char* ready =
         "the guests are ready: the times of faults and calls count from here";
     if (!world_.halted()) world_.remark(trace_kind::fault, ready);
-    scenario_ = delayed(std::move(scenario_), world_.now());
+    if (branch_point_.await && branch_point_.at == 0) branch_when_ready();
+    ready_at_ = world_.now();
+    scenario_ = delayed(std::move(scenario_), ready_at_);
     processes_.guests().begin(scenario_.calls);
     processes_.guests().shared<fault_history>().set_plan(scenario_.faults);
     placed_.begin(scenario_.placed, scenario_.time, options_.learning, options_.explains);
+  }
+
+  void await_branch() {
+    if (!world_.halted()) branch_ = branch_point_.await();
+    if (!branch_) world_.halt();
+  }
+
+  void branch_when_ready() {
+    await_branch();
+    if (!branch_) return;
+    scenario_.faults = branch_->faults;
+    scenario_.placed = branch_->placed;
+    scenario_.calls = branch_->calls;
+  }
+
+  // A run from the start has scheduled all faults when the guests were ready. Among the events of
+  // their moments, the further ones get the same places.
+  void branch_among_faults() {
+    run_checked(ready_at_ + branch_point_.at);
+    await_branch();
+    if (!branch_) return;
+    scenario whole = delayed(*branch_, ready_at_);
+    const fault_plan further{
+        whole.faults.faults | std::views::drop(scenario_.faults.faults.size())
+        | std::ranges::to<std::vector>()};
+    world_.schedule_at_place(place_of_branch_, [&] { schedule_.run_plan(further); });
+    for (const fault& f : further.faults)
+      processes_.guests().shared<fault_history>().note_fault(f);
+    placed_of_branch_ = std::move(whole.placed);
+    placed_.extend(placed_of_branch_);
   }
 
   void go_through(bool has_started) {
     if (!has_started) deployed_->start_servers();
     deployed_->start_clients();
     if (!has_started) processes_.start();
+    if (branch_point_.at != 0) branch_among_faults();
     run_checked(scenario_.time);
     if (options_.calm_end) calm();
   }
@@ -258,6 +296,11 @@ class simulation {
   }
 
   const run_options& options_;
+  branch_point branch_point_;
+  std::optional<scenario> branch_;
+  std::vector<placed_fault> placed_of_branch_;
+  std::uint64_t place_of_branch_ = 0;  // in the order of events
+  sim_time ready_at_ = 0;
   scenario scenario_;  // its times move when the guests are ready
   const system_description& about_;
   const bool could_block_ = allow_blocking(!about_.is_users);
@@ -289,6 +332,10 @@ run_report run(const scenario& what, const run_options& options) {
   const run_report repeated = simulation{what, again}.carry_out();
   if (repeated.trace_hash == report.trace_hash) report.record = repeated.record;
   return report;
+}
+
+run_report run(const scenario& trunk, const run_options& options, const branch_point& branch) {
+  return simulation{trunk, options, branch}.carry_out();
 }
 
 }  // namespace atomix::sim

@@ -26,6 +26,8 @@ struct run_options {
   std::size_t nodes = 5;            ///< replicas, if the system has a cluster: [1, 9]; 0: drawn
   std::size_t clients = 3;          ///< the same for its clients
   std::set<fault_kind> faults{all_fault_kinds().begin(), all_fault_kinds().end()};
+  sim_duration longest_fault = 0;  ///< of the drawn faults of nodes; 0: it depends on their kind
+  sim_duration clock_skew = 0;     ///< not 0: jumps move only the time of day, by at most this
   /// After the faults, the clients must finish within this time.
   sim_duration calm_limit = 30 * second;
   /// If false, the run ends with its faults, and the checks of the calm end are skipped.

@@ -46,6 +46,12 @@ struct options {
   std::string disk = "posix";
   /// The most real time spent on shrinking. 0: no limit, or a minute if nodes have a `command`.
   std::chrono::milliseconds shrink_time{0};
+  /// No drawn fault of a node lasts longer. Some partitions and pauses of guests last about that
+  /// long. 0: a third of `time` for those, and up to 6 s for most others.
+  std::chrono::milliseconds longest_fault{0};
+  /// Not 0: a drawn `clock-jump` of a node moves only its time of day, ahead or back, by at most
+  /// this much.
+  std::chrono::milliseconds clock_skew{0};
 };
 
 /// The cluster, the faults and the calls of one run. Immutable, and cheap to copy.

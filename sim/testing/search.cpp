@@ -51,6 +51,11 @@ std::string search_result::text() const {
         "  places: %d known, %d hit by a fault\n",
         progress.back().known_places,
         progress.back().hit_places);
+    absl::StrAppendFormat(
+        &text,
+        "  corpus: %d kept runs; %d runs began at a checkpoint\n",
+        progress.back().kept_runs,
+        progress.back().branches);
   }
   return text;
 }

@@ -36,6 +36,9 @@ struct search_options {
   /// If set, this is asked after each run. True ends the search, which then does not pass.
   std::function<bool()> is_interrupted = {};
   std::size_t reports_max = SIZE_MAX;  ///< only so many groups, the first ones, get a page
+  /// A directory that keeps what the search has learnt. The next search goes on from there, with
+  /// new seeds. Empty: nothing is kept.
+  std::string corpus = {};
 };
 
 /// How far a search had come at some moment.
@@ -45,6 +48,8 @@ struct search_progress {
   std::uint64_t runs = 0;                  ///< that had ended
   std::uint64_t known_places = 0;          ///< that some run had reached
   std::uint64_t hit_places = 0;            ///< at which an aimed fault had fired
+  std::uint64_t kept_runs = 0;             ///< that have shown something new, and may be extended
+  std::uint64_t branches = 0;              ///< runs that began at a checkpoint
 };
 
 /// The failed runs that violate one claim at one place.

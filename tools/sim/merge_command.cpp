@@ -29,7 +29,15 @@ int merge_command(testing::search_options files, const CLI::App& sim) {
   if (const absl::Status written = testing::write_result_files(r, files); !written.ok())
     return refuse_sim(std::string{written.message()}, exit_internal_error);
   std::cout << "report: " << files.report << "/index.html\n";
-  return verdict_code(testing::verdict_of(r));
+  const int code = verdict_code(testing::verdict_of(r));
+  if (files.corpus.empty()) return code;
+  const auto kept = testing::merge_corpora(files.report, files.corpus);
+  if (!kept.ok()) {
+    const int refused = refuse_sim(kept.status());
+    return r.ok() ? refused : code;
+  }
+  std::cout << "corpus: " << *kept << " kept runs in " << files.corpus << "\n";
+  return code;
 }
 
 }  // namespace
@@ -42,6 +50,8 @@ void add_merge_command(CLI::App& sim, int& exit_code) {
   merge->add_option("--json", files->json_file, "Write the groups of failures to this file")
       ->type_name("FILE");
   merge->add_option("--junit", files->junit_file, "The same as JUnit XML")->type_name("FILE");
+  merge->add_option("--corpus", files->corpus, "Write the joined corpus of the shards there")
+      ->type_name("DIR");
   merge->callback([files, &sim, &exit_code] { exit_code = merge_command(*files, sim); });
 }
 

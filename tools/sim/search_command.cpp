@@ -59,6 +59,13 @@ void add_search_options(CLI::App& command, sim_flags& flags) {
       ->type_name("I/N")
       ->needs("--out")
       ->excludes("--report");
+  command
+      .add_option(
+          "--corpus",
+          flags.corpus,
+          "Keep what the search learns in this directory, and go on from what is there")
+      ->type_name("DIR")
+      ->needs("--search");
   command.add_option("--json", flags.json_file, "Write the groups of failures to this file")
       ->type_name("FILE");
   command.add_option("--junit", flags.junit_file, "The same as JUnit XML")->type_name("FILE");
@@ -102,7 +109,8 @@ int search_system(
       .report = flags.report,
       .json_file = flags.json_file,
       .junit_file = flags.junit_file,
-      .is_interrupted = sim::is_interrupted};
+      .is_interrupted = sim::is_interrupted,
+      .corpus = flags.corpus};
   if (command.count("--reports-max") != 0) limits.reports_max = flags.reports_max;
   if (!flags.budget.empty()) {
     if (const absl::Status read = read_duration("--budget", flags.budget, limits.budget);

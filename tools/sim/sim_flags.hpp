@@ -48,6 +48,7 @@ struct sim_flags {
   bool search = false;
   std::string budget;
   std::string shard;
+  std::string corpus;
   std::string json_file;
   std::string junit_file;
   // Only for our cluster.

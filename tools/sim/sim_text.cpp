@@ -104,6 +104,7 @@ std::string identity_of_campaign(
   const std::set<std::string> of_machine{
       "--shard",
       "--out",
+      "--corpus",
       "--jobs",
       "--json",
       "--junit",

@@ -27,6 +27,19 @@ real_file real_file::in_memory() {
   return real_file{::memfd_create("guest", MFD_CLOEXEC)};
 }
 
+real_file real_file::copy_of(int original) {
+  real_file copy = in_memory();
+  copy.resize(::lseek(original, 0, SEEK_END));
+  for (off_t from = 0; (from = ::lseek(original, from, SEEK_DATA)) >= 0;) {
+    const off_t end = ::lseek(original, from, SEEK_HOLE);
+    for (off_t to = from; from < end;) {
+      if (::copy_file_range(original, &from, copy.descriptor_, &to, to_size(end - from), 0) <= 0)
+        give_up("copy a file of a guest");
+    }
+  }
+  return copy;
+}
+
 real_file real_file::for_reading(const std::string& path) {
   return real_file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
 }

@@ -14,6 +14,10 @@ class real_file {
  public:
   /// Returns an empty file that exists only in memory.
   [[nodiscard]] static real_file in_memory();
+  /// How /proc names such a file.
+  static constexpr std::string_view path_in_memory = "/memfd:guest (deleted)";
+  /// Returns a file in memory with the content and the holes of the open file `original`.
+  [[nodiscard]] static real_file copy_of(int original);
   /// Throws the error of `open`.
   [[nodiscard]] static real_file for_reading(const std::string& path);
 

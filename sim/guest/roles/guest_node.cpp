@@ -147,7 +147,7 @@ class guest_node {
     kernel_->follow(places());
     beside_.start_due();
     health_.advance();
-    moment next = kernel_->run();
+    moment next = run_kernel();
     note_taken_time();
     if (young_ && young_->has_passed(std::chrono::milliseconds{250})) young_.reset();
     beside_.collect();
@@ -161,6 +161,15 @@ class guest_node {
     if (next == never && kernel_->is_deadlocked()) judge_.on_deadlock();
     if (stop_) return watch_stop(*stop_) ? next : now();
     return log_.is_ready() && caller_ ? std::min(next, make_calls(*caller_)) : next;
+  }
+
+  // A program that starts computes much more between two stops, above all on a JVM.
+  moment run_kernel() {
+    const std::uint64_t weight = log_.is_ready() ? 1 : 4;
+    const std::uint64_t before = kernel_->counts().stops;
+    const moment next = kernel_->run();
+    link_.stage.notes().stops += weight * (kernel_->counts().stops - before);
+    return next;
   }
 
   // A turn comes later than `longest_sleep` only if the node was paused, or its disk has stalled.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // For other processors than x86-64, and builds without the headers that guests need.
+#include "sim/guest/base/frozen_guests.hpp"
 #include "sim/guest/images/image.hpp"
 #include "sim/guest/roles/guests.hpp"
 
@@ -26,6 +27,10 @@ absl::Status prepare_data(
     const role_settings& /*role*/,
     const std::vector<sim::user_node>& /*nodes*/,
     std::size_t /*node*/) {
+  return absl::UnimplementedError(why_guests_are_unsupported());
+}
+
+absl::StatusOr<std::unique_ptr<frozen_guests>> freeze_guests() {
   return absl::UnimplementedError(why_guests_are_unsupported());
 }
 

@@ -117,6 +117,7 @@ moment kernel::run() {
     is_busy = scheduler_.step();
   }
   node_.serving = nullptr;
+  if (node_.places != nullptr) node_.places->on_edges(node_.pages.take_new_edges());
   if (!node_.threads.empty() && !is_main_command_alive()) {
     signal_all(SIGKILL);
     is_busy = true;

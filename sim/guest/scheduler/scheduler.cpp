@@ -123,6 +123,13 @@ bool scheduler::unpark_threads() {
   return has_unparked;
 }
 
+moment scheduler::end_of_first_hold() const {
+  moment first = never;
+  for (const std::shared_ptr<thread>& each : node_.threads)
+    if (each->late && each->late->is_hold) first = std::min(first, each->late->until);
+  return first;
+}
+
 void scheduler::park(thread& t) {
   constexpr int rounds_max = 100;
   if (t.spin.rounds == rounds_max) throw spinning_guest{describe_with_stack(t)};
@@ -131,9 +138,7 @@ void scheduler::park(thread& t) {
       std::ranges::none_of(node_.threads, [](const auto& each) { return each->late.has_value(); });
   t.spin = {t.spin.rounds + (counts ? 1 : 0), counts_.stops - ++counts_.busy_waits, true};
   // Finding a busy wait is slow, so the thread waits for the end of the first hold.
-  moment release = never;
-  for (const std::shared_ptr<thread>& each : node_.threads)
-    if (each->late && each->late->is_hold) release = std::min(release, each->late->until);
+  moment release = end_of_first_hold();
   if (release == never) release = end_of_pause(t.streak, node_.clock.now());
   if (release != never) t.late = {node_.clock.now(), release};
 }
@@ -295,10 +300,11 @@ void scheduler::run(thread& t, bool passes_call) {
   clock_page& page = node_.pages.clock();
   page = {node_.clock.now(), node_.clock.time_of_day() - node_.clock.now(), free_clock_reads};
   holds_.before_run(t);
-  stop_kind stop = t.real->resume(passes_call, node_.setup.cpu_limit);
+  const spin_limit limit{node_.setup.cpu_limit, [this] { return end_of_first_hold() != never; }};
+  stop_kind stop = t.real->resume(passes_call, limit);
   thread_holds::trap trap;
   while (stop == stop_kind::fault && (trap = holds_.on_fault(t)).is_breakpoint && !trap.held_for)
-    stop = t.real->resume(false, node_.setup.cpu_limit);
+    stop = t.real->resume(false, limit);
   const std::int64_t reads =
       free_clock_reads - std::clamp<std::int64_t>(page.reads_left, 0, free_clock_reads);
   ++counts_.stops;

@@ -46,6 +46,8 @@ class scheduler {
  private:
   bool try_step(thread& t);
   bool unpark_threads();
+  /// Returns `never` if no thread is held.
+  [[nodiscard]] moment end_of_first_hold() const;
   void park(thread& t);
   [[nodiscard]] word begin_call(thread& t);
   [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);

@@ -14,4 +14,9 @@ namespace atomix::guest {
 /// Requires: it stands between two instructions, and not in a system call.
 [[nodiscard]] bool stop_in_busy_wait(tracee& guest);
 
+/// Runs the thread for some instructions. Returns true if it tries again and again to take a spin
+/// lock. Such a loop may count its rounds, and then has no state in which it could be stopped.
+/// Requires: as above.
+[[nodiscard]] bool spins_at_lock(tracee& guest);
+
 }  // namespace atomix::guest

@@ -14,16 +14,20 @@ std::shared_ptr<own_processor> own_processor::of_this_thread() {
 }
 
 own_processor::own_processor() {
+  if (::sched_getaffinity(0, sizeof before_, &before_) == 0) choose();
+}
+
+void own_processor::choose() {
   const int present = ::sched_getcpu();
-  if (::sched_getaffinity(0, sizeof before_, &before_) != 0 || present < 0) return;
+  if (present < 0) return;
   std::size_t chosen = to_size(present);
   for (std::size_t step = 0; step < CPU_SETSIZE && !claim_; ++step) {
     const std::size_t next = (to_size(present) + step) % CPU_SETSIZE;
     if (CPU_ISSET(next, &before_) && take(next)) chosen = next;
   }
-  cpu_set_t one{};
-  CPU_SET(chosen, &one);
-  ::sched_setaffinity(0, sizeof one, &one);
+  CPU_ZERO(&chosen_);
+  CPU_SET(chosen, &chosen_);
+  pin(0);
 }
 
 // An advisory lock on the processor's directory tells other simulators, and leaves nothing behind.

@@ -24,10 +24,18 @@ class own_processor {
   own_processor& operator=(const own_processor&) = delete;
   ~own_processor() { ::sched_setaffinity(0, sizeof before_, &before_); }
 
+  /// Leaves the processor to other simulators.
+  void give_way() { claim_.reset(); }
+  /// Pins this thread to a processor, as the constructor does.
+  void choose();
+  /// Pins that process to the same processor.
+  void pin(pid_t process) const { ::sched_setaffinity(process, sizeof chosen_, &chosen_); }
+
  private:
   [[nodiscard]] bool take(std::size_t processor);
 
   cpu_set_t before_{};
+  cpu_set_t chosen_{};
   std::optional<real_file> claim_;
 };
 

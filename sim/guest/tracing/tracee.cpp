@@ -4,8 +4,10 @@
 #include "sim/guest/tracing/busy_wait.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <elf.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -15,8 +17,9 @@
 
 #include <algorithm>
 #include <bit>
-#include <fstream>
-#include <sstream>
+#include <map>
+#include <ranges>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -25,6 +28,9 @@ namespace {
 // The timer only counts. Its signal never reaches the guest, so it changes no run.
 constexpr std::chrono::milliseconds cpu_tick{20};
 constexpr auto no_call = ~0ULL;
+
+thread_local std::vector<tracee*> all_tracees;
+thread_local std::uint64_t last_memory = 0;
 
 template <class Data>
 void trace(__ptrace_request request, pid_t id, address at, Data data) {
@@ -37,7 +43,12 @@ void* pointer_to(address at) {
 
 }  // namespace
 
+tracee::tracee(pid_t id, shared_pages& pages) : id_(id), memory_(++last_memory), pages_(pages) {
+  all_tracees.push_back(this);
+}
+
 tracee::~tracee() {
+  std::erase(all_tracees, this);
   if (id_ == 0) return;
   ::kill(id_, SIGKILL);
   int status = 0;
@@ -60,7 +71,19 @@ void tracee::load(const user_regs_struct& all) const {
   trace(PTRACE_SETREGS, id_, 0, &all);
 }
 
-stop_kind tracee::resume(bool passes_call, std::chrono::milliseconds cpu_limit) {
+void tracee::set_options() const {
+  constexpr long options =
+      PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACECLONE;
+  trace(PTRACE_SETOPTIONS, id_, 0, options);
+}
+
+stop_kind tracee::resume(bool passes_call, const spin_limit& limit) {
+  if (std::exchange(is_adopted_, false) && std::exchange(passes_call, false)) {
+    user_regs_struct& r = registers_;
+    const std::array arguments{r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9};
+    r.rax = static_cast<unsigned long long>(
+        try_call(static_cast<long>(r.orig_rax), std::bit_cast<std::array<word, 6>>(arguments)));
+  }
   if (!passes_call) {
     registers_.orig_rax = no_call;
     load(registers_);
@@ -71,9 +94,10 @@ stop_kind tracee::resume(bool passes_call, std::chrono::milliseconds cpu_limit) 
     trace(PTRACE_GETREGS, id_, 0, &registers_);
     if (status >> 16 == PTRACE_EVENT_SECCOMP) return stop_kind::call;
     if (WSTOPSIG(status) == SIGPROF) {
-      if (++ticks * cpu_tick > cpu_limit) return stop_kind::spinning;
-      if (ticks > 1 && std::has_single_bit(ticks) && stop_in_busy_wait(*this))
-        return stop_kind::busy_wait;
+      if (++ticks * cpu_tick > limit.cpu_time) return stop_kind::spinning;
+      if (ticks == 1 || !std::has_single_bit(ticks)) continue;
+      if (stop_in_busy_wait(*this)) return stop_kind::busy_wait;
+      if (ticks > 2 && limit.is_thread_held() && spins_at_lock(*this)) return stop_kind::spinning;
       continue;
     }
     trace(PTRACE_GETSIGINFO, id_, 0, &fault_);
@@ -97,6 +121,12 @@ void tracee::step_from_registers() {
 }
 
 word tracee::call(long number, const std::array<word, 6>& arguments) {
+  const word result = try_call(number, arguments);
+  require(result >= 0, static_cast<int>(-result));
+  return result;
+}
+
+word tracee::try_call(long number, const std::array<word, 6>& arguments) {
   user_regs_struct set = registers_;
   std::tie(set.rdi, set.rsi, set.rdx, set.r10, set.r8, set.r9) =
       std::tuple_cat(std::bit_cast<std::array<unsigned long long, 6>>(arguments));
@@ -110,9 +140,7 @@ word tracee::call(long number, const std::array<word, 6>& arguments) {
     trace(PTRACE_CONT, id_, 0, 0L);
   }
   trace(PTRACE_GETREGS, id_, 0, &set);
-  const auto result = static_cast<word>(set.rax);
-  require(result >= 0, static_cast<int>(-result));
-  return result;
+  return static_cast<word>(set.rax);
 }
 
 address tracee::map(int descriptor, bool may_write, std::array<word, 6> arguments) {
@@ -134,6 +162,12 @@ void tracee::start_cpu_timer() {
 }
 
 std::unique_ptr<tracee> tracee::clone(bool shares_memory) {
+  std::unique_ptr<tracee> twin = clone_without_timer(shares_memory);
+  twin->start_cpu_timer();
+  return twin;
+}
+
+std::unique_ptr<tracee> tracee::clone_without_timer(bool shares_memory) {
   word id = 0;
   try {
     id = call(SYS_clone, {CLONE_PARENT | SIGCHLD | (shares_memory ? CLONE_VM : 0)});
@@ -144,7 +178,7 @@ std::unique_ptr<tracee> tracee::clone(bool shares_memory) {
   std::unique_ptr<tracee> twin{new tracee{static_cast<pid_t>(id), pages_}};
   static_cast<void>(twin->wait());
   twin->registers_ = registers_;
-  twin->start_cpu_timer();
+  if (shares_memory) twin->memory_ = memory_;
   return twin;
 }
 
@@ -216,24 +250,43 @@ void tracee::overwrite_region(address at, std::string_view code) const {
   if (!is_written) give_up("set breakpoints in a guest", "Allow writes to /proc/PID/mem");
 }
 
-std::vector<region> tracee::regions() const {
-  std::ifstream maps{absl::StrCat("/proc/", id_, "/maps")};
-  if (!maps) give_up("read the mappings of a guest", "Mount /proc");
-  std::vector<region> all;
-  for (std::string line; std::getline(maps, line);) {
-    std::istringstream fields{line};
-    region one;
-    char dash = 0;
-    std::string device;
-    std::string inode;
-    fields >> std::hex >> one.begin >> dash >> one.end >> one.rights >> one.offset >> device
-        >> inode;
-    if (!fields) continue;  // the page of the kernel, whose address is negative
-    std::getline(fields >> std::ws, one.path);
-    if (inode != "0") one.file_id = absl::StrCat(device, " ", inode);
-    all.push_back(std::move(one));
-  }
-  return all;
+std::vector<std::vector<tracee*>> tracee::all_by_memory() {
+  std::map<std::uint64_t, std::vector<tracee*>> groups;
+  for (tracee* const each : all_tracees)
+    if (each->id_ != 0) groups[each->memory_].push_back(each);
+  return groups | std::views::values | std::ranges::to<std::vector>();
+}
+
+std::unique_ptr<tracee> tracee::clone_as(const tracee& model, bool shares_memory) {
+  std::unique_ptr<tracee> twin = clone_without_timer(shares_memory);
+  std::array<char, 16'384> xsave_area{};
+  iovec state{xsave_area.data(), xsave_area.size()};
+  trace(PTRACE_GETREGSET, model.id_, NT_X86_XSTATE, &state);
+  trace(PTRACE_SETREGSET, twin->id_, NT_X86_XSTATE, &state);
+  twin->registers_ = model.registers_;
+  return twin;
+}
+
+pid_t tracee::release() {
+  call(SYS_prctl, {PR_SET_PDEATHSIG, SIGKILL});
+  // Yama lets a process trace only its descendants. Without Yama this call fails.
+  try_call(SYS_prctl, {PR_SET_PTRACER, ::getpid()});
+  user_regs_struct asleep = registers_;
+  asleep.rax = SYS_pause;
+  asleep.orig_rax = no_call;
+  asleep.rip = static_cast<unsigned long long>(gate_);
+  load(asleep);
+  trace(PTRACE_DETACH, id_, 0, 0L);
+  return std::exchange(id_, 0);
+}
+
+void tracee::adopt(pid_t released) {
+  id_ = released;
+  is_adopted_ = true;
+  trace(PTRACE_ATTACH, id_, 0, 0L);
+  static_cast<void>(wait());
+  set_options();
+  start_cpu_timer();
 }
 
 }  // namespace atomix::guest

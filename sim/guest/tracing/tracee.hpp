@@ -7,6 +7,7 @@
 /// private memory, or whose result differs between versions of Linux.
 #pragma once
 
+#include "sim/guest/tracing/regions.hpp"
 #include "sim/guest/tracing/shared_pages.hpp"
 
 #include <sys/types.h>
@@ -17,6 +18,7 @@
 #include <csignal>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,21 +30,18 @@ namespace atomix::guest {
 /// ones for huge pages.
 inline constexpr word small_mapping_bytes_max = (word{2} << 20U) - page_bytes;
 
-/// A range of a guest's memory, as /proc/PID/maps has it.
-struct region {
-  address begin = 0;
-  address end = 0;
-  std::string rights;  ///< such as "r-xp"
-  word offset = 0;
-  std::string file_id;  ///< device and inode; empty without a file
-  std::string path;
-};
-
 enum class stop_kind : std::uint8_t {
   call,       ///< it wants to make a system call
   fault,      ///< an instruction has failed: see `tracee::fault`
   busy_wait,  ///< it loops until another thread changes its memory
   spinning,   ///< it has used up its processor time
+};
+
+/// When a thread that makes no system call counts as spinning.
+struct spin_limit {
+  std::chrono::milliseconds cpu_time;
+  /// If this is true, a spin at a lock ends much sooner: the held thread cannot release it.
+  std::function<bool()> is_thread_held;
 };
 
 /// All functions may throw `tracing_error`. Use an object only on the thread that made it.
@@ -64,7 +63,7 @@ class tracee {
   [[nodiscard]] std::unique_ptr<tracee> clone(bool shares_memory);
   /// Runs up to the next stop. The system call at which it stands reaches the real kernel only with
   /// `passes_call`, and then the registers must be unchanged.
-  [[nodiscard]] stop_kind resume(bool passes_call, std::chrono::milliseconds cpu_limit);
+  [[nodiscard]] stop_kind resume(bool passes_call, const spin_limit& limit);
   /// Runs one instruction, which is no system call. Returns false if that faults.
   [[nodiscard]] bool step();
   /// Like `step`, after the registers have been changed.
@@ -102,17 +101,34 @@ class tracee {
   void overwrite_code(address at, std::string_view code) const;
   /// Like `overwrite_code`, for any number of bytes.
   void overwrite_region(address at, std::string_view code) const;
-  [[nodiscard]] std::vector<region> regions() const;
+  [[nodiscard]] std::vector<region> regions() const { return regions_of(id_); }
+
+  // For `frozen_guests`.
+  /// Returns the living ones of this thread of the simulator, in groups that share their memory.
+  [[nodiscard]] static std::vector<std::vector<tracee*>> all_by_memory();
+  /// Like `clone`, but the twin gets all registers of `model`, and can only be released.
+  [[nodiscard]] std::unique_ptr<tracee> clone_as(const tracee& model, bool shares_memory);
+  /// Leaves the process asleep and untraced, and returns its id. A child of the simulator may adopt
+  /// it. It ends with the simulator.
+  [[nodiscard]] pid_t release();
+  /// Forgets the present process, and traces that one in its place.
+  void adopt(pid_t released);
 
  private:
-  tracee(pid_t id, shared_pages& pages) : id_(id), pages_(pages) {}
+  tracee(pid_t id, shared_pages& pages);
 
   void confine();
+  void set_options() const;
   void start_cpu_timer();
+  [[nodiscard]] std::unique_ptr<tracee> clone_without_timer(bool shares_memory);
+  /// Like `call`, but returns an error as the kernel does.
+  word try_call(long number, const std::array<word, 6>& arguments);
   [[nodiscard]] int wait();
   void load(const user_regs_struct& all) const;
 
-  pid_t id_;  // 0 once it is reaped
+  pid_t id_;                 // 0 once it is reaped
+  std::uint64_t memory_;     // equal for those that share their memory
+  bool is_adopted_ = false;  // since its last `resume`, so it does not stand at its system call
   shared_pages& pages_;
   address gate_ = shared_pages::gate;
   user_regs_struct registers_{};

@@ -230,11 +230,9 @@ std::unique_ptr<tracee> tracee::launch(
 }
 
 void tracee::confine() {
-  constexpr long options =
-      PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACECLONE;
+  set_options();
   const std::uint64_t blocked = ~(1UL << (SIGPROF - 1));
-  if (::ptrace(PTRACE_SETOPTIONS, id_, 0L, options) != 0
-      || ::ptrace(PTRACE_SETSIGMASK, id_, sizeof blocked, &blocked) != 0
+  if (::ptrace(PTRACE_SETSIGMASK, id_, sizeof blocked, &blocked) != 0
       || ::ptrace(PTRACE_GETREGS, id_, 0L, &registers_) != 0)
     give_up("trace a guest");
   // Until the shared pages are there, the first instructions of the program serve as the gate.

@@ -3,6 +3,7 @@
 
 #include "sim/world/plans/fault_gap.hpp"
 #include "sim/world/plans/fault_rounds.hpp"
+#include "sim/world/plans/fault_sizes.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -66,8 +67,12 @@ scenario draw_nodes(const std::vector<user_node>& nodes, const run_options& opti
     add_faults_of_users(w, pools, limits, options.steps.get(), drawn.faults);
   }
   if (is_planned) return drawn;
-  if (std::ranges::any_of(nodes, &user_node::is_guest))
-    lengthen_a_fault(w.rng_for("long fault"), limits.duration, drawn.faults);
+  if (std::ranges::any_of(nodes, &user_node::is_guest)) {
+    const sim_duration longest =
+        options.longest_fault != 0 ? options.longest_fault : drawn.time / 3;
+    lengthen_a_fault(w.rng_for("long fault"), drawn.time, longest, drawn.faults);
+    step_times_of_day_ahead(w.rng_for("time of day"), drawn.faults);
+  }
   if (std::ranges::any_of(nodes, &user_node::calls_a_second))
     leave_gap_for_guests(w.rng_for("gap"), limits.duration, drawn.faults);
   return drawn;

@@ -59,6 +59,7 @@ constexpr number_field number_fields[] = {
     {"file_work", 0, no_limit, may_be_absent},
     {"stall", 0, 2 * actors::disk_lanes, may_be_absent},
     {"sessions", 0, 64, may_be_absent},
+    {"skew_ns", 0, duration_max, may_be_absent},
     // The fields of a fault's trigger.
     {"skip", 0, no_limit, needed},
     {"after_ns", 0, duration_max, needed},

@@ -120,6 +120,7 @@ ordered_json json_of(const fault& f) {
   if (f.file_work != 0) j["file_work"] = f.file_work;
   if (f.stall != 0) j["stall"] = f.stall;
   if (f.sessions != 0) j["sessions"] = f.sessions;
+  if (f.skew != 0) j["skew_ns"] = f.skew;
   if (!f.action.empty()) j["action"] = f.action;
   if (f.lasting) j["lasting"] = true;
   if (f.is_step) j["step"] = true;
@@ -215,6 +216,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);
   fields.read("sessions", f.sessions);
+  fields.read("skew_ns", f.skew);
   if (f.kind == fault_kind::role_action) f.action = fields.text("action");
   if (fields.has("aim")) f.aim = read_aim(fields);
   if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");

@@ -105,6 +105,12 @@ std::string steps_as_toml(const std::vector<fault_step>& steps) {
   return steps.empty() ? "" : "step = [" + absl::StrJoin(steps, ",\n", write) + "]\n";
 }
 
+bool may_cut_power(sim::fault_kind kind) {
+  using enum sim::fault_kind;
+  return kind == power_loss || kind == blackout || kind == struck || kind == hunted_leader
+         || sim::damages_disk(kind);
+}
+
 absl::Status check_options(const options& how) {
   if (how.nodes > 9 || how.clients > 9) {
     return absl::InvalidArgumentError(
@@ -114,6 +120,10 @@ absl::Status check_options(const options& how) {
     return absl::InvalidArgumentError("the disk is \"" + how.disk + "\", not posix or ext4");
   if (how.time < std::chrono::milliseconds{100})
     return absl::InvalidArgumentError("a run takes 100 ms at least");
+  for (const std::chrono::milliseconds each : {how.longest_fault, how.clock_skew}) {
+    if (each.count() < 0 || each > std::chrono::days{30})
+      return absl::InvalidArgumentError("longest_fault and clock_skew must be from 0 to 30 days");
+  }
   return absl::OkStatus();
 }
 

@@ -33,4 +33,6 @@ struct chosen_faults {
 /// Returns `steps` as TOML for `sim::system_description::steps`, one line each.
 [[nodiscard]] std::string steps_as_toml(const std::vector<fault_step>& steps);
 
+[[nodiscard]] bool may_cut_power(sim::fault_kind kind);
+
 }  // namespace atomix::testing

@@ -33,6 +33,7 @@ void for_each_field(run_outcome& o, Visit visit) {
   visit(o.sums);
   visit(o.places);
   visit(o.others);
+  visit(o.is_branch);
 }
 
 using nlohmann::json;

@@ -41,6 +41,7 @@ struct run_outcome {
   std::vector<sim::violation> violations;  ///< all of the run; empty if it has died
   double seconds = 0;                      ///< the real time that it took
   std::vector<failure_name> others;        ///< the failures of the run besides `found`
+  bool is_branch = false;                  ///< it has begun at a checkpoint
   bool is_accepted = false;                ///< see `runner::accept`. A child does not send it
 
   [[nodiscard]] failure_name name() const { return name_of_failure(found.property, places); }

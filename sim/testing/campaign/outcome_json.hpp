@@ -40,6 +40,15 @@ inline void from_json(const nlohmann::json& j, place_sighting& seen) {
   if (j.size() > 2) seen.cause = {j[2][0].get<program_place>(), j[2][1].get<placed_effect>()};
 }
 
+inline void to_json(nlohmann::json& j, const run_point& point) {
+  j = nlohmann::json::array({point.at, point.stops});
+}
+
+inline void from_json(const nlohmann::json& j, run_point& point) {
+  j.at(0).get_to(point.at);
+  j.at(1).get_to(point.stops);
+}
+
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(place_event, at, text, is_hold)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(fired_fault, position, at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
@@ -50,6 +59,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
     place_of_failure,
     line_of_failure,
     has_spun,
-    events)
+    events,
+    features,
+    ready,
+    stops)
 
 }  // namespace atomix::sim

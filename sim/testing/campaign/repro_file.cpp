@@ -54,16 +54,6 @@ absl::StatusOr<bool> create_if_absent(const std::string& path) {
   return sim::file_error("create", path, errno);
 }
 
-/// Replaces the file atomically, because other processes may be reading it.
-absl::StatusOr<std::string> replace(const std::string& path, const std::string& text) {
-  const std::string fresh = absl::StrCat(path, ".", getpid());
-  sim::file_sink out{fresh};
-  out.write(text);
-  if (absl::Status written = out.close(); !written.ok()) return written;
-  if (rename(fresh.c_str(), path.c_str()) != 0) return sim::file_error("replace", path, errno);
-  return path;
-}
-
 }  // namespace
 
 bool is_of_this_test(const std::string& text) {
@@ -100,7 +90,9 @@ absl::StatusOr<std::string> write_repro_file(const repro_file& file) {
     const std::string there = *is_new ? text : read_whole_file(path);
     if (there != text && (written.contains(path) || !absl::StrContains(there, mine))) continue;
     written.insert(path);
-    return replace(path, text);
+    // Other processes may be reading it.
+    if (absl::Status replaced = sim::replace_file(path, text); !replaced.ok()) return replaced;
+    return path;
   }
 }
 

@@ -12,6 +12,13 @@
 #include <vector>
 
 namespace atomix::testing {
+namespace {
+
+sim::sim_duration simulated(std::chrono::milliseconds time) {
+  return static_cast<sim::sim_duration>(time.count()) * sim::millisecond;
+}
+
+}  // namespace
 
 runner::runner(tested_system what) : system_(std::move(what)) {
   options_.about = system_.about;
@@ -34,7 +41,9 @@ absl::Status runner::prepare(const options& how) {
   options_.faults = chosen->kinds;
   options_.plan = chosen->plan;
   options_.steps = chosen->steps;
-  options_.time = static_cast<sim::sim_duration>(how.time.count()) * sim::millisecond;
+  options_.time = simulated(how.time);
+  options_.longest_fault = simulated(how.longest_fault);
+  options_.clock_skew = simulated(how.clock_skew);
   options_.disks = how.disk == "ext4" ? sim::disk_model::ext4 : sim::disk_model::posix;
   options_.nodes = how.nodes;
   options_.clients = how.clients;
@@ -46,8 +55,9 @@ sim::evidence runner::evidence_of_drawn(const totals& sums) const {
   return evidence_of(sums, list_of_faults_, options_.faults, has_plan());
 }
 
-sim::scenario runner::draw(std::uint64_t seed) const {
+sim::scenario runner::draw(std::uint64_t seed, std::set<sim::fault_kind> some) const {
   sim::run_options drawn = plain_options();
+  drawn.faults = std::move(some);
   drawn.seed = seed;
   return sim::scenario_of(drawn);
 }
@@ -63,12 +73,20 @@ absl::Status runner::write_trace(const std::string& path) {
 }
 
 run_outcome runner::run(const sim::scenario& what, bool calm_end) {
-  *system_.sums = {};
   sim::run_options how = options_;
   how.calm_end = calm_end;
+  return outcome_of_run([&] { return sim::run(what, how); });
+}
+
+run_outcome runner::run(const sim::scenario& trunk, const sim::branch_point& branch) {
+  return outcome_of_run([&] { return sim::run(trunk, options_, branch); });
+}
+
+run_outcome runner::outcome_of_run(const std::function<sim::run_report()>& carry_out) {
+  *system_.sums = {};
   const real_stopwatch watch;
-  last_ = sim::run(what, how);
-  if (!last_.judged && how.until_event != 0) last_.doubt = cut_short_by_until;
+  last_ = carry_out();
+  if (!last_.judged && options_.until_event != 0) last_.doubt = cut_short_by_until;
   run_outcome outcome;
   outcome.seconds = watch.seconds();
   outcome.violations = last_.violations;

@@ -28,9 +28,13 @@ class runner {
 
   /// Takes from `how` the faults and the sizes that `draw` uses. Errors: invalid_argument.
   [[nodiscard]] absl::Status prepare(const options& how);
-  [[nodiscard]] sim::scenario draw(std::uint64_t seed) const;
+  [[nodiscard]] sim::scenario draw(std::uint64_t seed) const { return draw(seed, kinds()); }
+  /// Requires: `some` is a subset of `kinds`.
+  [[nodiscard]] sim::scenario draw(std::uint64_t seed, std::set<sim::fault_kind> some) const;
   /// Returns the kinds of faults that `draw` chooses from, unless there is a plan file.
   [[nodiscard]] const std::set<sim::fault_kind>& kinds() const { return options_.faults; }
+  /// See `options::longest_fault`.
+  [[nodiscard]] sim::sim_duration longest_fault() const { return options_.longest_fault; }
   /// Whether a plan file or the experiment's steps give faults.
   [[nodiscard]] bool has_plan() const { return options_.plan || options_.steps; }
   /// Returns what the sums of runs from `draw` show.
@@ -55,11 +59,14 @@ class runner {
 
   /// `calm_end`: see `sim::run_options`.
   [[nodiscard]] run_outcome run(const sim::scenario& what, bool calm_end = true);
+  /// See `sim::branch_point`.
+  [[nodiscard]] run_outcome run(const sim::scenario& trunk, const sim::branch_point& branch);
   /// Runs the scenario of the last `run` again, and returns how the run differs; empty if it does
   /// not.
   [[nodiscard]] std::string difference_of(const sim::scenario& what) const;
 
  private:
+  [[nodiscard]] run_outcome outcome_of_run(const std::function<sim::run_report()>& carry_out);
   void choose_failure(run_outcome& outcome) const;
 
   std::function<bool(const std::string&, const failure_name&)> accepts_;

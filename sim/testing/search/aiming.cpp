@@ -4,6 +4,7 @@
 #include "sim/world/engine/world.hpp"
 #include "sim/world/plans/fault_gap.hpp"
 #include "sim/world/plans/fault_rounds.hpp"
+#include "sim/world/plans/fault_sizes.hpp"
 
 #include "raft/base/prng.hpp"
 
@@ -49,24 +50,42 @@ class aimer {
       clusters_.push_back(hosts >> run_.hosts().first_node());
   }
 
-  sim::scenario take() && {
-    // The first style keeps only the ordinary faults.
-    std::vector<void (aimer::*)()> styles{nullptr};
-    if (knows(place_kind::system_call)) styles.push_back(&aimer::hold_at_system_calls);
-    if (knows(place_kind::instruction))
-      styles.insert(styles.end(), 3, &aimer::hold_at_instructions);
-    if (knows(place_kind::file_call) && !crashes_.empty())
-      styles.insert(styles.end(), 2, &aimer::crash_at_files);
-    if (knows(place_kind::line) && crashes_.size() + interruptions_.size() != 0) {
-      styles.push_back(&aimer::interrupt);
-      if (!clusters_.empty()) styles.insert(styles.end(), 3, &aimer::hunt_members);
-    }
-    if (const auto style = one_of(styles)) (this->*style)();
+  aimed_run take(const style_gains& gains) && {
+    // In the order of `aiming_style`.
+    constexpr std::array<void (aimer::*)(), aiming_style_count> aims{
+        nullptr,
+        &aimer::hold_at_system_calls,
+        &aimer::hold_at_instructions,
+        &aimer::crash_at_files,
+        &aimer::interrupt,
+        &aimer::hunt_members};
+    const aiming_style style = draw_style(gains);
+    if (const auto aim = aims.at(std::to_underlying(style))) (this->*aim)();
     std::ranges::stable_sort(run_.placed, {}, &sim::placed_fault::start);
-    return std::move(run_);
+    sim::shorten_faults(limits_.longest_fault, run_.faults);
+    for (sim::placed_fault& f : run_.placed)
+      if (limits_.longest_fault != 0) f.length = std::min(f.length, limits_.longest_fault);
+    return {std::move(run_), style};
   }
 
  private:
+  aiming_style draw_style(const style_gains& gains) {
+    using enum aiming_style;
+    std::vector<aiming_style> lots;
+    const auto add = [&](aiming_style style, std::uint64_t shares) {
+      lots.insert(lots.end(), shares * gains.weight_of(style), style);
+    };
+    add(ordinary_faults, 1);
+    if (knows(place_kind::system_call)) add(holds_at_system_calls, 1);
+    if (knows(place_kind::instruction)) add(holds_at_instructions, 3);
+    if (knows(place_kind::file_call) && !crashes_.empty()) add(crashes_at_files, 2);
+    if (knows(place_kind::line) && crashes_.size() + interruptions_.size() != 0) {
+      add(faults_at_lines, 1);
+      if (!clusters_.empty()) add(hunt_of_members, 3);
+    }
+    return one_of(lots);
+  }
+
   [[nodiscard]] bool allows(std::initializer_list<sim::fault_kind> kinds) const {
     return std::ranges::any_of(
         kinds, [this](sim::fault_kind each) { return limits_.kinds.contains(each); });
@@ -304,9 +323,12 @@ class aimer {
 
 }  // namespace
 
-sim::scenario with_aimed_faults(
-    sim::scenario drawn, const atlas& known, const aiming_limits& limits) {
-  return aimer{std::move(drawn), known, limits}.take();
+aimed_run with_aimed_faults(
+    sim::scenario drawn,
+    const atlas& known,
+    const style_gains& gains,
+    const aiming_limits& limits) {
+  return aimer{std::move(drawn), known, limits}.take(gains);
 }
 
 }  // namespace atomix::testing

@@ -2,8 +2,42 @@
 #include "sim/testing/search/atlas.hpp"
 
 #include <cstddef>
+#include <utility>
 
 namespace atomix::testing {
+
+atlas::atlas(const stored_places& earlier) {
+  for (auto [key, facts] : earlier) {
+    ++facts.idle_searches;
+    if (key.second.kind == sim::place_kind::instruction) {
+      unconfirmed_.emplace(key, facts);
+    } else {
+      add_new(key.first, key.second, facts);
+    }
+  }
+}
+
+stored_places atlas::to_store() const {
+  constexpr std::uint64_t idle_searches_max = 5;
+  stored_places all = unconfirmed_;
+  for (const auto& [role, places] : by_role_) {
+    for (const auto& [at, facts] : places)
+      if (at.kind != sim::place_kind::instruction || facts.fired != 0) all[{role, at}] = facts;
+  }
+  std::erase_if(
+      all, [](const auto& each) { return each.second.idle_searches >= idle_searches_max; });
+  return all;
+}
+
+known_place& atlas::add_new(
+    const std::string& role, const sim::program_place& at, known_place facts) {
+  auto& [key, place] = *by_role_[role].emplace(at, std::move(facts)).first;
+  place.at = &key;
+  in_order_[{role, at.kind}].push_back(&place);
+  ++known_;
+  hit_ += place.fired == 0 ? 0 : 1;
+  return place;
+}
 
 void atlas::add(
     const std::string& role, const sim::program_place& at, const sim::place_sighting& seen) {
@@ -12,18 +46,18 @@ void atlas::add(
   const bool is_instruction = at.kind == sim::place_kind::instruction;
   if (is_instruction && seen.traits == 0) return;
   std::map<sim::program_place, known_place>& places = by_role_[role];
-  std::vector<const known_place*>& in_order = in_order_[{role, at.kind}];
-  if (!is_instruction && in_order.size() == texts_max && !places.contains(at)) return;
-  const auto [found, is_new] = places.try_emplace(at);
-  known_place& place = found->second;
-  if (is_new) {
-    place = {&found->first, 0, seen.cause};
-    in_order.push_back(&place);
-    ++known_;
-  }
+  const auto found = places.find(at);
+  const bool is_new = found == places.end();
+  if (is_new && !is_instruction && places_of(role, at.kind).size() >= texts_max) return;
+  const auto first_facts = [&] {
+    const auto earlier = unconfirmed_.extract({role, at});
+    return earlier ? earlier.mapped() : known_place{.cause = seen.cause};
+  };
+  known_place& place = is_new ? add_new(role, at, first_facts()) : found->second;
   if (!seen.cause) place.cause.reset();
   place.traits |= seen.traits;
   place.hits += seen.hits;
+  place.idle_searches = 0;
 }
 
 void atlas::learn(const sim::scenario& what, const sim::place_notes& notes) {

@@ -186,6 +186,11 @@ void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) 
 
 void failure_groups::write_page(entry& one) const {
   result& example = one.group.example;
+  // The runs of a family have one seed.
+  const auto number =
+      1 + std::ranges::count_if(all_, [&example](const entry& each) {
+        return each.group.example.seed == example.seed && !each.group.example.report.empty();
+      });
   const auto write = [&]() -> std::string {
     sim::run_record record = record_of(runs_, one.shown);
     record.repro = example.repro;
@@ -194,7 +199,7 @@ void failure_groups::write_page(entry& one) const {
     const sim::report_place place{
         limits_.report,
         file_name_of(runs_.about().programs.front()),
-        absl::StrCat("seed-", example.seed)};
+        absl::StrCat("seed-", example.seed, number == 1 ? "" : absl::StrCat("-", number))};
     const absl::Status written = sim::write_report(record, place);
     return written.ok() ? place.path_of(record) + "/timeline.html" : std::string{written.message()};
   };

@@ -32,7 +32,9 @@ nlohmann::ordered_json json_of_progress(const search_progress& at) {
       {"seconds", seconds_of(at.real_time)},
       {"cpu_seconds", seconds_of(at.cpu_time)},
       {"known_places", at.known_places},
-      {"hit_places", at.hit_places}};
+      {"hit_places", at.hit_places},
+      {"kept_runs", at.kept_runs},
+      {"branches", at.branches}};
 }
 
 nlohmann::ordered_json json_of_group(const failure_group& group) {

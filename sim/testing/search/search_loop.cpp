@@ -5,8 +5,9 @@
 #include "sim/testing/accidents/progress_watch.hpp"
 #include "sim/testing/campaign/campaign_driver.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
-#include "sim/testing/search/aiming.hpp"
 #include "sim/testing/search/failure_groups.hpp"
+#include "sim/testing/search/family_checkpoints.hpp"
+#include "sim/testing/search/planner.hpp"
 #include "sim/testing/search/result_files.hpp"
 #include "sim/testing/search/search_verdict.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
@@ -17,7 +18,6 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
-#include <bit>
 #include <deque>
 #include <limits>
 #include <map>
@@ -34,11 +34,11 @@ std::uint64_t teachers_of(std::uint64_t run) {
   return run - std::min(run / 2, lag_max);
 }
 
-// Surveys are slow, so only the runs 1, 4, 16 and so on are such.
-sim::place_learning learning_of(std::uint64_t run) {
-  const bool surveys = std::has_single_bit(run + 1) && std::countr_zero(run + 1) % 2 == 0;
-  return surveys ? sim::place_learning::survey : sim::place_learning::events;
-}
+struct lesson {
+  planned_run run;
+  sim::place_notes notes;
+  bool has_passed = false;
+};
 
 class search_loop {
  public:
@@ -61,6 +61,7 @@ class search_loop {
   search_result take() && {
     if (!found_.overall.ok()) return std::move(found_);
     run_all();
+    require(write_corpus());
     if (!sums_.excused_seeds.empty() && !is_interrupted())
       run_without_faults(sums_.excused_seeds.front());
     note_progress();
@@ -77,11 +78,33 @@ class search_loop {
     if (!system.mistake.empty()) return absl::InvalidArgumentError(system.mistake);
     if (limits_.budget.count() <= 0 && limits_.runs == 0)
       return absl::InvalidArgumentError("a search needs a budget or a number of runs");
+    if (!limits_.corpus.empty() && !limits_.aims)
+      return absl::InvalidArgumentError("only a search that aims has a corpus");
     absl::Status valid = runs_.prepare(how_);
     if (valid.ok()) valid = groups_.prepare();
     if (valid.ok()) valid = prepare_result_files(limits_, how_.directory);
     if (valid.ok()) valid = write_results_so_far();
+    if (valid.ok() && limits_.aims) valid = prepare_planner();
     return valid.ok() && system.prepare ? system.prepare() : valid;
+  }
+
+  [[nodiscard]] absl::Status prepare_planner() {
+    absl::StatusOr<search_memory> earlier =
+        limits_.corpus.empty() ? search_memory{} : read_corpus_file(limits_.corpus);
+    if (!earlier.ok()) return earlier.status();
+    skipped_seeds_ = earlier->used_seeds;
+    planner_.emplace(runs_, *std::move(earlier));
+    // A directory that cannot be written must show before the budget is spent.
+    return write_corpus();
+  }
+
+  // Shards only read the common corpus. The merge joins theirs.
+  [[nodiscard]] absl::Status write_corpus() {
+    if (!planner_ || limits_.corpus.empty()) return absl::OkStatus();
+    corpus_written_at_ = watch_.elapsed();
+    search_memory memory = planner_->memory();
+    memory.used_seeds = skipped_seeds_ + sums_.runs * (shard_ ? shard_->part.count : 1);
+    return write_corpus_file(memory, shard_ ? how_.directory : limits_.corpus);
   }
 
   // A search that is killed must leave neither an earlier result nor an empty file.
@@ -137,38 +160,62 @@ class search_loop {
   void run_all() {
     campaign_steps steps;
     steps.prepare = std::bind_front(&search_loop::draw, this);
-    steps.run = [this](std::uint64_t run) {
-      if (limits_.aims) runs_.follow_places(learning_of(run), false);
-      return runs_.run(running_.at(run));
-    };
+    steps.run = std::bind_front(&search_loop::carry_out, this);
     steps.take = std::bind_front(&search_loop::take_outcome, this);
     steps.gives_up = std::bind_front(&search_loop::is_interrupted, this);
     const std::uint64_t count =
         limits_.runs == 0 ? std::numeric_limits<std::uint64_t>::max() : limits_.runs;
     require(drive_campaign(count, where_, steps));
+    checkpoints_.keep_only([](const run_family&) { return false; });
+    if (!checkpoints_.refusal().empty()) {
+      sums_.warnings.insert(
+          "each run has to start its guests, which is slower, because they cannot be forked: "
+          + checkpoints_.refusal());
+    }
     learn_from(sums_.runs);
   }
 
   [[nodiscard]] absl::Status draw(std::uint64_t run) {
-    if (limits_.aims && sums_.runs < teachers_of(run))
+    if (planner_ && sums_.runs < teachers_of(run))
       return absl::UnavailableError("earlier runs have to end first");
+    if (running_.contains(run)) return absl::OkStatus();
     learn_from(teachers_of(run));
-    sim::scenario& what = running_[run] =
-        runs_.draw(how_.seed + (shard_ ? shard_->part.position_of(run) : run));
-    if (limits_.aims)
-      what = with_aimed_faults(std::move(what), atlas_, {runs_.kinds(), runs_.has_plan()});
+    const std::uint64_t seed =
+        how_.seed + skipped_seeds_ + (shard_ ? shard_->part.position_of(run) : run);
+    running_[run] = planner_ ? planner_->plan(run, seed) : planned_run{runs_.draw(seed)};
+    checkpoints_.prepare(running_[run], runs_, where_.hang_limit);
     return absl::OkStatus();
+  }
+
+  [[nodiscard]] run_outcome carry_out(std::uint64_t run) {
+    const planned_run& planned = running_.at(run);
+    const checkpoint* const origin = checkpoints_.find(planned);
+    std::optional<run_outcome> branch =
+        origin == nullptr ? std::nullopt : origin->run(planned.what);
+    if (branch) return *std::move(branch);
+    runs_.follow_places(planned.learning, false);
+    return runs_.run(planned.what);
   }
 
   void learn_from(std::uint64_t runs) {
     for (; learnt_ < runs && !lessons_.empty(); ++learnt_) {
-      atlas_.learn(lessons_.front().first, lessons_.front().second);
+      const lesson& next = lessons_.front();
+      planner_->learn(next.run, next.notes, next.has_passed);
       lessons_.pop_front();
     }
   }
 
+  [[nodiscard]] bool has_runs_to_come(const run_family& family) const {
+    return planner_->continues(family)
+           || std::ranges::any_of(running_, [&family](const auto& each) {
+                return each.second.family.get() == &family;
+              });
+  }
+
   bool take_outcome(std::uint64_t run, run_outcome outcome) {
-    sim::scenario what = std::move(running_.extract(run).mapped());
+    planned_run planned = std::move(running_.extract(run).mapped());
+    checkpoints_.keep_only(std::bind_front(&search_loop::has_runs_to_come, this));
+    const sim::scenario& what = planned.what;
     if (is_wrong_setup(outcome, run)) {
       found_.overall.found = finding_of(outcome.found);
       found_.overall.seed = what.seed;
@@ -181,7 +228,11 @@ class search_loop {
           + ", because it has no usable table of its functions");
     }
     if (!outcome.ok() && groups_.add({what, outcome}, progress())) require(write_results_so_far());
-    lessons_.emplace_back(std::move(what), std::move(outcome.places));
+    branches_ += outcome.is_branch ? 1 : 0;
+    const bool has_passed = outcome.ok() && outcome.sums.inconclusive == 0;
+    if (planner_) lessons_.push_back({std::move(planned), std::move(outcome.places), has_passed});
+    // A search that is killed keeps most of what it has learnt.
+    if (watch_.elapsed() > corpus_written_at_ + std::chrono::minutes{1}) require(write_corpus());
     show_progress();
     return !has_used_budget() && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
   }
@@ -204,8 +255,13 @@ class search_loop {
   }
 
   [[nodiscard]] search_progress progress() const {
-    return {
-        watch_.elapsed(), watch_.cpu_time(), sums_.runs, atlas_.known_count(), atlas_.hit_count()};
+    search_progress now{watch_.elapsed(), watch_.cpu_time() + checkpoints_.cpu_time(), sums_.runs};
+    if (!planner_) return now;
+    now.known_places = planner_->places().known_count();
+    now.hit_places = planner_->places().hit_count();
+    now.kept_runs = planner_->kept_count();
+    now.branches = branches_;
+    return now;
   }
 
   void note_progress() { found_.progress.push_back(progress()); }
@@ -215,9 +271,10 @@ class search_loop {
     if (found_.progress.empty() || sums_.runs > found_.progress.back().runs * 33 / 32)
       note_progress();
     std::string line = absl::StrCat(sums_.runs, " runs, ");
-    if (limits_.aims) {
+    if (planner_) {
+      const atlas& places = planner_->places();
       absl::StrAppendFormat(
-          &line, "%d places known, %d hit, ", atlas_.known_count(), atlas_.hit_count());
+          &line, "%d places known, %d hit, ", places.known_count(), places.hit_count());
     }
     absl::StrAppendFormat(&line, "failed runs: %d, groups: %d", sums_.found, groups_.size());
     if (limits_.budget.count() > 0)
@@ -254,10 +311,14 @@ class search_loop {
   runner runs_;
   isolation where_;
   failure_groups groups_{runs_, how_, limits_, where_};
-  atlas atlas_;
-  std::map<std::uint64_t, sim::scenario> running_;
-  std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
+  std::optional<planner> planner_;  // absent unless the search aims
+  family_checkpoints checkpoints_;
+  std::map<std::uint64_t, planned_run> running_;
+  std::deque<lesson> lessons_;  // of the runs from `learnt_` on
   std::uint64_t learnt_ = 0;
+  std::uint64_t branches_ = 0;
+  std::uint64_t skipped_seeds_ = 0;  // earlier searches with this corpus have used them
+  std::chrono::milliseconds corpus_written_at_{0};
   totals sums_;
   search_result found_;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/shards/merge.hpp"
 
+#include "sim/testing/search/corpus_file.hpp"
 #include "sim/testing/search/search_verdict.hpp"
 #include "sim/testing/shards/shard_file.hpp"
 
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <ranges>
 #include <set>
@@ -118,6 +120,8 @@ class merger {
     at.runs += next.progress.runs;
     at.known_places = std::max(at.known_places, next.progress.known_places);
     at.hit_places = std::max(at.hit_places, next.progress.hit_places);
+    at.kept_runs = std::max(at.kept_runs, next.progress.kept_runs);
+    at.branches += next.progress.branches;
     for (const failure_group& each : next.groups)
       add_group(each);
   }
@@ -165,23 +169,49 @@ class merger {
   std::vector<sim::gap> gaps_;
 };
 
-}  // namespace
-
-absl::StatusOr<merged_shards> merge_shards(const std::filesystem::path& directory) {
+absl::StatusOr<std::set<std::filesystem::path>> shards_in(const std::filesystem::path& directory) {
   std::error_code error;
-  const std::set<std::filesystem::path> entries(
+  std::set<std::filesystem::path> entries(
       std::filesystem::directory_iterator{directory, error}, {});
   if (error) {
     return absl::InvalidArgumentError(
         absl::StrCat("cannot read ", visible(directory.string()), ": ", error.message()));
   }
+  std::erase_if(entries, [&error](const std::filesystem::path& each) {
+    return !each.filename().string().starts_with("shard-")
+           || !std::filesystem::is_directory(each, error);
+  });
+  return entries;
+}
+
+}  // namespace
+
+absl::StatusOr<merged_shards> merge_shards(const std::filesystem::path& directory) {
+  const auto shards = shards_in(directory);
+  if (!shards.ok()) return shards.status();
   merger all;
-  for (const std::filesystem::path& each : entries) {
-    if (each.filename().string().starts_with("shard-")
-        && std::filesystem::is_directory(each, error))
-      all.add(each);
-  }
+  for (const std::filesystem::path& each : *shards)
+    all.add(each);
   return std::move(all).take();
+}
+
+absl::StatusOr<std::uint64_t> merge_corpora(
+    const std::filesystem::path& directory, const std::filesystem::path& corpus) {
+  auto shards = shards_in(directory);
+  if (!shards.ok()) return shards.status();
+  std::erase_if(*shards, std::not_fn(has_corpus_file));
+  if (shards->empty()) {
+    return absl::InvalidArgumentError(
+        "no shard has a corpus. Run the shards with --search and --corpus too");
+  }
+  search_memory all;
+  for (const std::filesystem::path& each : *shards) {
+    const absl::StatusOr<search_memory> read = read_corpus_file(each);
+    if (!read.ok()) return read.status();
+    all.join(*read);
+  }
+  if (absl::Status written = write_corpus_file(all, corpus); !written.ok()) return written;
+  return all.kept.runs().size();
 }
 
 }  // namespace atomix::testing

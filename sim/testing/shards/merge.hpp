@@ -22,4 +22,9 @@ struct merged_shards {
 /// Errors: invalid_argument – `directory` cannot be read.
 [[nodiscard]] absl::StatusOr<merged_shards> merge_shards(const std::filesystem::path& directory);
 
+/// Joins what these shards have learnt, and replaces the file in `corpus` by that. Returns the
+/// number of kept runs. Errors: invalid_argument – no shard has a corpus; those of the file system.
+[[nodiscard]] absl::StatusOr<std::uint64_t> merge_corpora(
+    const std::filesystem::path& directory, const std::filesystem::path& corpus);
+
 }  // namespace atomix::testing

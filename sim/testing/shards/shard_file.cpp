@@ -22,7 +22,14 @@ constexpr const char* name_of_shard_file = "shard.json";
 constexpr const char* place_of_scenario = "{scenario}";
 
 json json_of_moment(const search_progress& at) {
-  return {at.real_time.count(), at.cpu_time.count(), at.runs, at.known_places, at.hit_places};
+  return {
+      at.real_time.count(),
+      at.cpu_time.count(),
+      at.runs,
+      at.known_places,
+      at.hit_places,
+      at.kept_runs,
+      at.branches};
 }
 
 search_progress moment_in(const json& j) {
@@ -32,7 +39,9 @@ search_progress moment_in(const json& j) {
       milliseconds{j.at(1).get<std::int64_t>()},
       j.at(2).get<std::uint64_t>(),
       j.at(3).get<std::uint64_t>(),
-      j.at(4).get<std::uint64_t>()};
+      j.at(4).get<std::uint64_t>(),
+      j.at(5).get<std::uint64_t>(),
+      j.at(6).get<std::uint64_t>()};
 }
 
 // In place of a path, a group may have the reason why its file was not written.
@@ -123,13 +132,8 @@ absl::Status write_shard_file(const shard_record& record, const std::filesystem:
   for_each_plain_field(record, [&j](const char* key, const auto& field) { j[key] = field; });
   for (const failure_group& each : record.groups)
     j["groups"].push_back(stored_group(each, directory));
-  const std::string path = directory / name_of_shard_file;
-  sim::file_sink out{path + ".new"};
-  out.write(j.dump(1, ' ', false, json::error_handler_t::replace));
-  if (absl::Status written = out.close(); !written.ok()) return written;
-  std::error_code error;
-  std::filesystem::rename(path + ".new", path, error);
-  return error ? sim::file_error("write", path, error.value()) : absl::OkStatus();
+  return sim::replace_file(
+      directory / name_of_shard_file, j.dump(1, ' ', false, json::error_handler_t::replace));
 }
 
 absl::StatusOr<shard_record> read_shard_file(const std::filesystem::path& directory) {

@@ -86,12 +86,6 @@ std::shared_ptr<std::vector<testing::known_failure>> share_known_failures(role_s
   return all;
 }
 
-bool cuts_power(sim::fault_kind kind) {
-  using enum sim::fault_kind;
-  return kind == power_loss || kind == blackout || kind == struck || kind == hunted_leader
-         || sim::damages_disk(kind);
-}
-
 // Requires: `read_roles` has accepted the roles.
 std::string idle_setting(
     const toml::table& file, const std::set<sim::fault_kind>& kinds, const place_namer& place_of) {
@@ -105,8 +99,12 @@ std::string idle_setting(
     if (std::ranges::none_of(kinds, sim::damages_disk))
       return at(role, "disk_damage", "the file's faults have none such as bit-rot");
   }
-  if (file.contains("disk") && std::ranges::none_of(kinds, cuts_power))
+  if (file.contains("disk") && std::ranges::none_of(kinds, testing::may_cut_power))
     return at(file, "disk", "the file's faults cut no power");
+  if (file.contains("clock_skew") && !kinds.contains(sim::fault_kind::clock_jump))
+    return at(file, "clock_skew", "the file's faults have no clock-jump");
+  if (file.contains("longest_fault") && kinds.empty())
+    return at(file, "longest_fault", "the file has no faults");
   return {};
 }
 
@@ -125,6 +123,15 @@ std::string identity_of(
   return absl::StrReplaceAll(text.str(), {{place, "."}});
 }
 
+void check_fault_sizes(const toml::table& table, const testing::options& how) {
+  const auto check = [&table](const char* key, auto given, auto most, const char* words) {
+    if (table.contains(key) && (given.count() <= 0 || given > most))
+      refuse_at(*table.get(key), absl::StrCat(key, " must be from 1 ms to ", words));
+  };
+  check("longest_fault", how.longest_fault, how.time, "the time of the run. Raise time");
+  check("clock_skew", how.clock_skew, std::chrono::days{30}, "30 days");
+}
+
 system_file read_or_throw(
     const toml::table& table, role_settings common, const place_namer& place_of) {
   table_reader keys{table, ""};
@@ -133,6 +140,8 @@ system_file read_or_throw(
   toml::date date{2020, 1, 1};
   keys.read("time", read.options.time);
   keys.read("faults", read.options.faults);
+  keys.read("longest_fault", read.options.longest_fault);
+  keys.read("clock_skew", read.options.clock_skew);
   keys.read("disk", read.options.disk);
   keys.read_exact("date", date, "a date without quotes, such as 2030-01-01");
   keys.read("known", read.known, "patterns");
@@ -144,6 +153,7 @@ system_file read_or_throw(
   keys.expect_no_others();
   if (read.options.time.count() < 100 || read.options.time > std::chrono::hours{4})
     refuse_at(*table.get("time"), "time must be from 100 ms to 4 hours");
+  check_fault_sizes(table, read.options);
   if (read.options.disk != "ext4" && read.options.disk != "posix")
     refuse_at(*table.get("disk"), R"(disk must be "ext4" or "posix")");
   if (date.year < 1971 || date.year > 2100)

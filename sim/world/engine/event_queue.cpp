@@ -35,6 +35,18 @@ void event_queue::push(event e) {
   std::push_heap(heap_.begin(), heap_.end(), std::greater<>{});
 }
 
+std::uint64_t event_queue::keep_place() {
+  return std::exchange(next_sequence_, next_sequence_ + (std::uint64_t{1} << slot_bits));
+}
+
+void event_queue::push_at_place(std::uint64_t place, action pushes) {
+  const std::size_t present = present_.size();
+  const std::uint64_t next = std::exchange(next_sequence_, place);
+  pushes();
+  next_sequence_ = next;
+  ATOMIX_CHECK(present_.size() == present, "events at a kept place lie in the future");
+}
+
 event event_queue::pop() {
   std::size_t slot = 0;
   // Heap entries that are due now come first: they were pushed before those in `present_`.

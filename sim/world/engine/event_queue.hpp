@@ -28,6 +28,11 @@ class event_queue {
  public:
   /// Requires: `e` is not earlier than the last event popped.
   void push(event e);
+  /// Leaves room in the order of pushes, and returns that place.
+  [[nodiscard]] std::uint64_t keep_place();
+  /// The events that `pushes` adds count as pushed at that place.
+  /// Requires: they are later than the last event popped. A place is used only once.
+  void push_at_place(std::uint64_t place, action pushes);
   /// Requires: not empty.
   [[nodiscard]] event pop();
   /// Requires: not empty.

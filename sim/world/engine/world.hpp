@@ -116,6 +116,13 @@ class world {
   void after(sim_duration wait, process_id owner, action what) {
     at(now_ + wait, owner, std::move(what));
   }
+  /// Events of one moment run in the order in which they were scheduled. This keeps a place in that
+  /// order for `schedule_at_place`.
+  [[nodiscard]] std::uint64_t keep_place() { return queue_.keep_place(); }
+  /// See `event_queue::push_at_place`.
+  void schedule_at_place(std::uint64_t place, action schedules) {
+    queue_.push_at_place(place, std::move(schedules));
+  }
   /// Runs `what` between two steps, once `count` more actors have run (including the caller, if it
   /// is one). So a crash can interrupt a sequence of steps, but not a step: an actor that runs must
   /// not be destroyed.

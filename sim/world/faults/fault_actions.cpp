@@ -176,8 +176,9 @@ void fault_actions::change_clock(const fault& f, fault_target& one, condition ma
     return undo_later(f, std::move(mattered), [&one] { one.set_clock_rate(1'000'000); });
   }
   const clock_step step = clock_step_of(f);
-  const char* const words =
-      step.is_back ? "has its time of day set back by " : "has its clock jump ahead by ";
+  const char* const ahead =
+      step.is_time_of_day ? "has its time of day set ahead by " : "has its clock jump ahead by ";
+  const char* const words = step.is_back ? "has its time of day set back by " : ahead;
   effects_.open(f.kind, std::move(mattered));
   describe(f.with_duration(0), one.host(), absl::StrCat(words, step.by / millisecond, " ms"));
   one.step_clock(step);

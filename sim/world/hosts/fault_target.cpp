@@ -50,7 +50,7 @@ void fault_target::unstall() {
 }
 
 void fault_target::step_clock(const clock_step& step) {
-  if (!is_running() || step.is_back) return;
+  if (!is_running() || step.is_time_of_day) return;
   process_->jump_clock(step.by);
   on_clock_changed();
 }

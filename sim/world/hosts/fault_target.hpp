@@ -33,7 +33,8 @@ enum class host_event : std::uint8_t {
 
 struct clock_step {
   sim_duration by = 0;
-  bool is_back = false;  ///< true: only the time of day goes back; false: both clocks jump ahead
+  bool is_back = false;         ///< only the time of day can go back
+  bool is_time_of_day = false;  ///< false: the monotonic clock jumps too
 };
 
 /// Runs one process at a time. Faults do nothing while none runs, and end with the process.

@@ -32,8 +32,13 @@ std::string words_of_effect(const placed_fault& f) {
 
 node_places::node_places(place_setup setup, std::size_t position, const user_node& node)
     : setup_(std::move(setup)), position_(position), node_(node) {
-  for (const placed_fault& f : setup_.faults)
-    if (f.node == position) awaited_kinds_.insert(f.at.kind);
+  extend_faults(setup_.faults);
+}
+
+void node_places::extend_faults(std::span<const placed_fault> all) {
+  setup_.faults = all;
+  for (const placed_fault& f : all)
+    if (f.node == position_) awaited_kinds_.insert(f.at.kind);
 }
 
 bool node_places::watches(place_kind kind) const {
@@ -191,7 +196,20 @@ void node_places::on_output(const disk& media, bool is_syncing) {
 
 void node_places::on_line(const std::string& line, bool is_ready) {
   is_ready_ = is_ready;
-  if (watches(place_kind::line)) reach({place_kind::line, without_numbers(line)}, is_recovering());
+  if (!watches(place_kind::line)) return;
+  const program_place at{place_kind::line, without_numbers(line)};
+  if (setup_.features != nullptr && !has_crashed_) setup_.features->on_line(node_, at.text);
+  reach(at, is_recovering());
+}
+
+void node_places::on_passed_assertion(const std::string& claim) const {
+  if (setup_.features != nullptr) setup_.features->on_passed_assertion(node_, claim);
+}
+
+void node_places::on_edges(std::span<const std::uint32_t> edges) const {
+  if (setup_.features == nullptr) return;
+  for (const std::uint32_t each : edges)
+    setup_.features->on_edge(node_, each);
 }
 
 }  // namespace atomix::sim

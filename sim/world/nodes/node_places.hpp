@@ -6,6 +6,7 @@
 #include "sim/world/disk/disk.hpp"
 #include "sim/world/engine/world.hpp"
 #include "sim/world/nodes/place_notes.hpp"
+#include "sim/world/nodes/run_features.hpp"
 #include "sim/world/nodes/watched_files.hpp"
 
 #include <cstddef>
@@ -29,6 +30,7 @@ struct place_setup {
   place_learning learning = place_learning::nothing;
   bool explains = false;
   place_notes& notes;
+  run_features* features = nullptr;  ///< null unless the run learns
   /// Carries a fault out, or only records it if it is a hold. May be called within a step.
   std::function<void(const placed_fault&)> strike;
 };
@@ -36,6 +38,10 @@ struct place_setup {
 class node_places {
  public:
   node_places(place_setup setup, std::size_t position, const user_node& node);
+
+  /// Replaces the faults. Requires: `all` begins with the present ones, which stay valid, and the
+  /// start of the others has not come.
+  void extend_faults(std::span<const placed_fault> all);
 
   /// Whether places of this kind matter now. The functions below do nothing for other ones.
   [[nodiscard]] bool watches(place_kind kind) const;
@@ -50,6 +56,8 @@ class node_places {
   /// The guest has sent or printed something. `is_syncing`: one of its threads waits for a sync.
   void on_output(const disk& media, bool is_syncing);
   void on_line(const std::string& line, bool is_ready);
+  void on_passed_assertion(const std::string& claim) const;
+  void on_edges(std::span<const std::uint32_t> edges) const;
 
   /// A thread has reached the place. Returns how long it is held there, if it is. `describe`
   /// returns its name and its stack.

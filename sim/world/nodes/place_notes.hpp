@@ -52,6 +52,15 @@ struct place_event {
   bool is_hold = false;
 };
 
+/// How far a run has come.
+struct run_point {
+  sim_time at = 0;
+  std::uint64_t stops = 0;  ///< of all guests: a cost that is the same on each machine
+};
+
+/// The hash of something that a run has shown: see `run_features`.
+using feature = std::uint32_t;
+
 struct place_notes {
   std::map<std::string, std::map<program_place, place_sighting>> seen;  ///< by role
   std::vector<fired_fault> fired;                                       ///< by time
@@ -62,6 +71,9 @@ struct place_notes {
   bool has_spun = false;        ///< a thread has exceeded its `cpu_limit`
   /// If the run was asked to explain: placed faults, crashes, and what power cuts lost.
   std::vector<place_event> events;
+  std::map<feature, run_point> features;  ///< each with its first appearance
+  run_point ready;                        ///< where the faults began
+  std::uint64_t stops = 0;                ///< so far
 };
 
 }  // namespace atomix::sim

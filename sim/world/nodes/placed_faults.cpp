@@ -47,6 +47,10 @@ void placed_faults::begin(
     std::span<const placed_fault> plan, sim_time end, place_learning learning, bool explains) {
   if (plan.empty() && learning == place_learning::nothing && !explains) return;
   guest_stage& stage = processes_.guests();
+  stage.notes().ready = {world_.now(), stage.notes().stops};
+  // A run that is extended from a later moment would have too little time left.
+  if (learning != place_learning::nothing)
+    features_.emplace(world_, stage.notes(), end - (end - world_.now()) / 4);
   const place_setup setup{
       world_,
       plan,
@@ -55,12 +59,19 @@ void placed_faults::begin(
       learning,
       explains,
       stage.notes(),
+      features_ ? &*features_ : nullptr,
       std::bind_front(&placed_faults::strike, this)};
   for (std::size_t node = 0; node < stage.nodes().size(); ++node) {
     if (!stage.nodes()[node].is_guest) continue;
     watched_disk_of(node).watch_calls(
         std::bind_front(&node_places::on_file_call, &stage.follow(node, setup)));
   }
+}
+
+void placed_faults::extend(std::span<const placed_fault> plan) {
+  guest_stage& stage = processes_.guests();
+  for (std::size_t node = 0; node < stage.nodes().size(); ++node)
+    if (node_places* const places = stage.places_of(node)) places->extend_faults(plan);
 }
 
 void placed_faults::strike(const placed_fault& placed) {

@@ -6,6 +6,7 @@
 #include "sim/world/nodes/node_places.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -25,6 +26,8 @@ class placed_faults {
   /// Call it when the guests are ready. `plan` outlives this, and nothing of it fires after `end`.
   void begin(
       std::span<const placed_fault> plan, sim_time end, place_learning learning, bool explains);
+  /// See `node_places::extend_faults`. Requires: the run learns.
+  void extend(std::span<const placed_fault> plan);
 
  private:
   [[nodiscard]] node_disk& watched_disk_of(std::size_t node);
@@ -36,6 +39,7 @@ class placed_faults {
   user_processes& processes_;
   node_faults& faults_;
   std::vector<node_disk*> watched_;
+  std::optional<run_features> features_;
 };
 
 }  // namespace atomix::sim

@@ -6,6 +6,7 @@
 #include "actors/program/program_observer.hpp"
 #include "sim/world/engine/process.hpp"
 #include "sim/world/engine/program_environment.hpp"
+#include "sim/world/hosts/fault_target.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/nodes/process_parts.hpp"
 
@@ -26,11 +27,13 @@ class process_environment final : public actors::program_observer, public progra
       sim_time time_of_day_ns,
       std::function<void(const std::string& tag, bool is_set)> on_tag);
 
-  void step_time_of_day_back(sim_duration by) { day_ahead_ -= by; }
-  /// Makes `rarely` return false from now on.
+  void step_time_of_day(const clock_step& step) {
+    day_ahead_ = step.is_back ? day_ahead_ - step.by : day_ahead_ + step.by;
+  }
   /// Absent unless the process is a node.
   [[nodiscard]] const std::optional<guest_link>& link() const { return link_; }
   void set_link(const guest_link& link) { link_.emplace(link); }
+  /// Makes `rarely` return false from now on.
   void heal() { is_healed_ = true; }
   /// Calls `act` when the blocking calls that the program has made so far have taken their time.
   /// All of these keep their order.

@@ -269,7 +269,7 @@ void user_process::destroy_life(bool has_power) {
 // --- Other faults
 
 void user_process::step_clock(const clock_step& step) {
-  if (is_running() && step.is_back) life_->environment->step_time_of_day_back(step.by);
+  if (is_running() && step.is_time_of_day) life_->environment->step_time_of_day(step);
   fault_target::step_clock(step);
 }
 

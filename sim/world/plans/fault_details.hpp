@@ -43,7 +43,9 @@ constexpr bool lasts_at_leader(const fault& f) { return f.lasting && f.detail % 
 // Clocks. A rate is in parts per million, and a step is between 5 ms and 41 s.
 constexpr std::uint64_t clock_rate_of(const fault& f) { return 500'000 + f.detail * 23'000; }
 constexpr clock_step clock_step_of(const fault& f) {
-  return {(5 * millisecond) << (f.detail % 14), f.aim == fault_aim::hosts && f.detail >= 42};
+  if (f.aim == fault_aim::hosts && f.skew != 0) return {f.skew, f.detail % 2 == 1, true};
+  const bool is_back = f.aim == fault_aim::hosts && f.detail >= 42;
+  return {(5 * millisecond) << (f.detail % 14), is_back, is_back};
 }
 
 // Disks. Only the full disk of a replica has some room left.

@@ -160,6 +160,8 @@ struct fault {
   /// A crash with `file_work` that waits while the guests start. `start` has no meaning for it.
   bool in_first_start = false;
   std::string action = {};  ///< its name, for the kind `role_action`
+  /// Not 0: a `clock_jump` of a node moves only its time of day, and by this much.
+  sim_duration skew = 0;
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

@@ -69,15 +69,4 @@ std::optional<fault_plan> draw_rounds(
   return plan;
 }
 
-void lengthen_a_fault(prng rng, sim_duration time, fault_plan& plan) {
-  const sim_duration longest_usual = facts_of(fault_kind::isolated).longest * millisecond;
-  std::vector<fault*> candidates;
-  for (fault& f : plan.faults) {
-    const bool may_last = has_trait<kind_facts::partitions>(f.kind) || f.kind == fault_kind::paused;
-    if (may_last && f.start + time / 3 <= time) candidates.push_back(&f);
-  }
-  if (time / 3 <= longest_usual || candidates.empty() || !rng.chance(1, 3)) return;
-  candidates[rng.below(candidates.size())]->duration = rng.between(longest_usual, time / 3);
-}
-
 }  // namespace atomix::sim

@@ -14,8 +14,4 @@ namespace atomix::sim {
 [[nodiscard]] std::optional<fault_plan> draw_rounds(
     prng rng, const fault_pools& pools, const plan_limits& limits);
 
-/// In a third of the long runs, lets a partition or pause last for up to a third of the run.
-/// Otherwise the timeouts of production settings would never fire.
-void lengthen_a_fault(prng rng, sim_duration time, fault_plan& plan);
-
 }  // namespace atomix::sim

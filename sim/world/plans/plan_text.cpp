@@ -78,7 +78,8 @@ std::string text_of_strength(const fault& f) {
     return absl::StrCat(", at ", clock_rate_of(f) / 10'000, " % of normal speed");
   if (f.kind != fault_kind::clock_jump) return {};
   const clock_step step = clock_step_of(f);
-  return absl::StrCat(step.is_back ? ", back by " : ", ahead by ", step.by / millisecond, " ms");
+  const char* const ahead = step.is_time_of_day ? ", the time of day ahead by " : ", ahead by ";
+  return absl::StrCat(step.is_back ? ", back by " : ahead, step.by / millisecond, " ms");
 }
 
 std::string text_of_trigger(const fault& f) {

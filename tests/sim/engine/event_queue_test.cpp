@@ -28,6 +28,25 @@ TEST(event_queue, earlier_first_and_at_one_time_in_the_order_of_pushing) {
   EXPECT_EQ(order, (std::vector<int>{1, 2, 3, 4}));
 }
 
+TEST(event_queue, an_event_at_a_kept_place_comes_before_later_pushes) {
+  event_queue queue;
+  std::vector<int> order;
+  const auto push = [&](int number) {
+    queue.push({10, 0, [&order, number] { order.push_back(number); }});
+  };
+  push(1);
+  const std::uint64_t place = queue.keep_place();
+  push(4);
+  queue.push_at_place(place, [&] {
+    push(2);
+    push(3);
+  });
+  push(5);
+  while (!queue.empty())
+    queue.pop().run();
+  EXPECT_EQ(order, (std::vector<int>{1, 2, 3, 4, 5}));
+}
+
 TEST(event_queue, an_event_may_push_others_while_it_runs) {
   event_queue queue;
   int ran = 0;

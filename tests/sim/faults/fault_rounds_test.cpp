@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/plans/fault_rounds.hpp"
 
+#include "sim/world/plans/fault_sizes.hpp"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -73,7 +75,7 @@ TEST(long_faults, come_in_a_third_of_the_long_runs) {
     int count = 0;
     for (std::uint64_t seed = 0; seed < seeds; ++seed) {
       fault_plan plan{{{kind, second, second}}};
-      lengthen_a_fault(prng{seed}, time, plan);
+      lengthen_a_fault(prng{seed}, time, time / 3, plan);
       EXPECT_LE(plan.faults.front().duration, time / 3);
       count += plan.faults.front().duration == second ? 0 : 1;
     }

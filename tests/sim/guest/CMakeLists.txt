@@ -2,7 +2,7 @@
 add_executable(guest_program programs/files.cpp programs/held_resources.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp
                              programs/processes.cpp programs/sockets.cpp programs/special_files.cpp programs/unix_sockets.cpp programs/waiting.cpp)
 target_sources(guest_program PRIVATE programs/datagram_sockets.cpp programs/netlink_sockets.cpp)
-target_sources(guest_program PRIVATE programs/asynchronous_io.cpp programs/memory_rules.cpp programs/system_facts.cpp)
+target_sources(guest_program PRIVATE programs/asynchronous_io.cpp programs/kept_state.cpp programs/memory_rules.cpp programs/system_facts.cpp)
 target_link_options(guest_program PRIVATE -static)
 # The benchmark of the search: see tools/benchmarks/run search.
 add_executable(deep_bugs deep_bugs/clusters.cpp deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)
@@ -13,7 +13,7 @@ foreach(program guest_program deep_bugs)
   target_link_options(${program} PRIVATE -fno-sanitize=all)
 endforeach()
 
-foreach(theme campaign_options kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots compose templates workloads examples search search_results shards)
+foreach(theme campaign_options kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots compose templates workloads examples search search_results corpus shards)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>")
@@ -40,7 +40,10 @@ set_tests_properties(guest.servers PROPERTIES LABELS "e2e;sim" TIMEOUT 900 ENVIR
 add_test(NAME guest.server_campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.server_campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "${servers};GUEST_FULL=1")
 
-atomix_test(guest_test SOURCES code_file_test.cpp command_test.cpp support_test.cpp DEPENDS atomix_testing atomix_guest GTest::gmock LABELS sim)
+atomix_test(guest_test SOURCES checkpoint_test.cpp code_file_test.cpp command_test.cpp support_test.cpp DEPENDS atomix_testing atomix_guest GTest::gmock
+            LABELS sim)
+target_compile_definitions(guest_test PRIVATE "GUEST_PROGRAM=\"$<TARGET_FILE:guest_program>\"")
+add_dependencies(guest_test guest_program)
 
 # A benchmark: see docs/use/guests.md.
 add_executable(guest_stop_cost stop_cost.cpp)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The options of a campaign work for a system file, and in the program that has no cluster."""
 
+import json
 import os
 import re
 import signal
@@ -84,6 +85,31 @@ class Options(SystemTest):
         (self.folder / "history.edn").write_text("".join(
             f"{{:process 0 :type :{kind} :f :{f} :value 1}}\n" for f in ("write", "read") for kind in ("invoke", "ok")))
         self.simulator("check", "--model", "register", "history.edn", code=VALID)
+
+
+class SizesOfFaults(SystemTest):
+    def lengths_of_faults(self, seed):
+        self.play("--seed", seed, "--json", "found.json", "--shrink-tries", 0, code=INVALID)
+        (group,) = json.loads((self.folder / "found.json").read_text())["groups"]
+        return [each["duration_ns"] / 1e9 for each in json.loads((self.folder / group["scenario_file"]).read_text())["faults"]]
+
+    def test_the_file_limits_the_length_of_faults(self):
+        for limit, least, most in (("200ms", 0.1, 0.2), ("50s", 20, 50)):
+            self.write("sleep 1.5; echo BUG", 'never = "BUG"', f'time = "60s"\nfaults = "pause"\nlongest_fault = "{limit}"\n')
+            longest = max(length for seed in range(1, 13) for length in self.lengths_of_faults(seed))
+            self.assertTrue(least < longest <= most, longest)
+
+    def test_the_file_limits_the_steps_of_the_time_of_day(self):
+        self.write("exec sleep 1000", head='faults = "clock-jump"\nclock_skew = "300ms"\n')
+        said = "".join(self.play("--seed", seed, "--trace") for seed in range(1, 7))
+        steps = re.findall(r"has its (.*) by (\d+) ms", said)
+        self.assertEqual({words for words, _ in steps}, {"time of day set ahead", "time of day set back"})
+        self.assertLessEqual(max(int(size) for _, size in steps), 300)
+
+    def test_sizes_that_cannot_apply_are_refused(self):
+        for line, why in (('clock_skew = "1s"', "have no clock-jump"), ('longest_fault = "11s"', "Raise time"), ('longest_fault = "0s"', "from 1 ms")):
+            self.write("sleep 1000", head=line + "\n")
+            self.assertIn(why, self.play(code=BAD_ARGUMENTS))
 
 
 if __name__ == "__main__":

@@ -32,6 +32,20 @@ func main() {
 	}
 }
 """
+COUNTING_SPIN_LOCK = """#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <unistd.h>
+atomic_flag taken;
+volatile long rounds, work;
+void* loop(void* unused) {
+  for (;; usleep(20000)) {
+    while (atomic_flag_test_and_set(&taken)) ++rounds;
+    ++work, atomic_flag_clear(&taken);
+  }
+}
+int main(void) { pthread_t other; pthread_create(&other, 0, loop, 0), puts("ready"), loop(0); }
+"""
 
 
 class Search(SystemTest):
@@ -117,6 +131,16 @@ class Search(SystemTest):
         self.write("exec ./race", 'ready = "^ready"', 'faults = "none"\n')
         self.assertGreater(self.search("--search", "--seeds", "1..4", code=VALID)["known_places"], 100)
         self.assertNotRegex(self.said, "warning: .*race")
+
+    def test_a_spin_at_the_lock_of_a_held_thread_does_not_wait_for_the_cpu_limit(self):
+        (self.folder / "spin.c").write_text(COUNTING_SPIN_LOCK)
+        subprocess.run(["cc", "-O1", "-w", "-pthread", "spin.c", "-o", "spin"], cwd=self.folder, check=True)
+        self.write("exec ./spin", 'ready = "^ready"\ncpu_limit = "1m"', 'time = "2s"\nfaults = "pause"\n')
+        # Linux kills a guest that spins for a third of its limit, and the search then fails.
+        command = ["prlimit", "--cpu=20", SIM, "sim", "--system", "system.toml", "--search", "--seeds", "1..12", "--json", "found.json"]
+        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(done.returncode, VALID, done.stdout + done.stderr)
+        self.assertGreater(json.loads((self.folder / "found.json").read_text())["inconclusive"], 0)
 
     def test_only_the_faults_of_the_file_are_aimed(self):
         self.write_twin("crash-in-recovery")

@@ -1,14 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // libvoidstar.so: the functions that the open SDKs of Antithesis call. It runs in guests, and needs
-// no C library, so it fits each root. Coverage is not used.
+// no C library, so it fits each root.
 #include "sim/guest/kernel/sdk/requests.hpp"
+#include "sim/guest/tracing/edge_map.hpp"
 
 #include <asm/unistd.h>
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 
 using atomix::guest::system_call;
+
+namespace {
+
+void add_edge(std::uint64_t edge) {
+  std::bit_cast<atomix::guest::edge_map*>(atomix::guest::edge_map_address)->add(edge);
+}
+
+}  // namespace
 
 extern "C" {
 
@@ -33,12 +43,15 @@ std::size_t init_coverage_module(std::size_t /*edges*/, const char* /*symbols*/)
 }
 
 // False asks not to be called again for this edge.
-bool notify_coverage(std::size_t /*edge*/) {
+bool notify_coverage(std::size_t edge) {
+  add_edge(edge);
   return false;
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
 void __sanitizer_cov_trace_pc_guard_init(std::uint32_t* /*begin*/, std::uint32_t* /*end*/) {}
-void __sanitizer_cov_trace_pc_guard_internal(std::uint32_t* /*guard*/, std::uint64_t /*edge*/) {}
+void __sanitizer_cov_trace_pc_guard_internal(std::uint32_t* /*guard*/, std::uint64_t edge) {
+  add_edge(edge);
+}
 // NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
 }

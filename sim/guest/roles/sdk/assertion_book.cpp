@@ -15,7 +15,9 @@ assertion_book::table::mapped_type& assertion_book::row_of(const std::string& cl
 void assertion_book::count_reached(const std::string& claim, bool has_passed) {
   table::mapped_type& row = row_of(claim);
   ++row["reached"];
-  if (has_passed) ++row["passed"];
+  if (!has_passed || row["passed"]++ != 0) return;
+  if (const sim::node_places* const places = of_.link.stage.places_of(of_.link.node))
+    places->on_passed_assertion(claim);
 }
 
 // What follows the first failure of a run is only its consequence.

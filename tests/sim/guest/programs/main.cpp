@@ -30,7 +30,8 @@ int main(int argc, char** argv) {
       {"memory-files", use_memory_files},
       {"process-files", use_process_files},
       {"closed-ports", use_closed_ports},
-      {"lock-cycles", use_lock_cycles}};
+      {"lock-cycles", use_lock_cycles},
+      {"keep-state", keep_state}};
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   if (argc != 2) return 2;
   if (!parts.contains(argv[1])) return misbehave(argv[1]) ? 0 : 2;

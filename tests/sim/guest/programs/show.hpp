@@ -66,6 +66,7 @@ void use_memory_files();
 void use_process_files();
 void use_closed_ports();
 void use_lock_cycles();
+[[noreturn]] void keep_state();
 /// Prints what differs between versions and builds of Linux.
 void ask_for_recent_features();
 /// Prints the number in /data/count, and then counts there with these flags of `open` and
