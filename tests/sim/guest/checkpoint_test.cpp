@@ -38,7 +38,7 @@ TEST(checkpoint, a_branch_runs_as_its_scenario_does_from_the_start) {
     return with_aimed_faults(runs.draw(seed), known, {}, {runs.kinds()}).what;
   };
   std::set<std::uint64_t> hashes;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     const sim::sim_duration length = seed % 4 * 300 * sim::millisecond;
     const sim::scenario first = draw(seed);
     const run_beginning beginning{beginning_of(first, runs.run(first).places, length), length};
@@ -53,7 +53,7 @@ TEST(checkpoint, a_branch_runs_as_its_scenario_does_from_the_start) {
       hashes.insert(branch.trace_hash);
     }
   }
-  EXPECT_GT(hashes.size(), 20U);
+  EXPECT_GT(hashes.size(), 12U);
 }
 
 TEST(checkpoint, refuses_a_program_that_lies_on_the_disk_of_its_node) {

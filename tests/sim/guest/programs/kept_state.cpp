@@ -25,7 +25,7 @@ long* map_page(int flags, int file, int advice = MADV_NORMAL) {
 }
 
 void rest() {
-  const timespec pause{0, 20'000'000};
+  const timespec pause{0, 50'000'000};
   ::clock_nanosleep(CLOCK_MONOTONIC, 0, &pause, nullptr);
 }
 
@@ -62,7 +62,7 @@ void keep_state() {
     long stored = 0;
     ::pread(file, &stored, sizeof stored, 0);
     std::printf("%ld\n", stored);
-    if (*wiped % 10 != 0) continue;
+    if (*wiped % 8 != 0) continue;
     if (::fork() == 0) ::_exit(static_cast<int>(*wiped) + ::msync(unforked, page, MS_ASYNC) + 1);
     int status = 0;
     ::wait(&status);
