@@ -82,8 +82,7 @@ absl::StatusOr<std::string> write_repro_file(const repro_file& file) {
   static std::set<std::string> written;  // by all tests of this process
   const std::lock_guard lock{guard};
   for (std::size_t number = 1;; ++number) {
-    const std::string path =
-        absl::StrCat(stem, number == 1 ? "" : absl::StrCat("_", number), ".json");
+    std::string path = absl::StrCat(stem, number == 1 ? "" : absl::StrCat("_", number), ".json");
     const auto is_new = create_if_absent(path);
     if (!is_new.ok()) return is_new.status();
     // A test may fail more than once, so it replaces its files of an earlier process only.
