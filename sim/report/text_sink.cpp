@@ -58,21 +58,19 @@ absl::Status file_error(std::string_view verb, const std::string& path, int erro
     case EACCES:
     case EPERM:
     case EROFS:
-      return absl::PermissionDeniedError(
-          what + " Choose a directory for reports that you may write to.");
+      return absl::PermissionDeniedError(what + " Choose a directory that you may write to.");
     case ENOSPC:
     case EDQUOT:
     case EFBIG:
       return absl::ResourceExhaustedError(
-          what + " Free some space there, or choose another directory for reports.");
+          what + " Free some space there, or choose another directory.");
     case EEXIST:
     case EISDIR:
     case ENOTDIR:
       return absl::FailedPreconditionError(
-          what
-          + " Something else is in the way: move it, or choose another directory for reports.");
+          what + " Something else is in the way: move it, or choose another directory.");
     default:
-      return absl::UnavailableError(what + " Check the disk, then write the report again.");
+      return absl::UnavailableError(what + " Check the disk, then try again.");
   }
 }
 

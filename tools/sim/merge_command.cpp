@@ -19,8 +19,14 @@ int merge_command(testing::search_options files, const CLI::App& sim) {
   }
   if (const absl::Status fits = testing::prepare_result_files(files, {}); !fits.ok())
     return refuse_sim(fits);
-  const auto merged = testing::merge_shards(files.report);
+  if (sim.get_subcommand("merge")->count("--corpus") != 0 && files.corpus.empty())
+    return refuse_sim("--corpus needs a directory, and got an empty text");
+  auto merged = testing::merge_shards(files.report);
   if (!merged.ok()) return refuse_sim(merged.status());
+  if (!files.corpus.empty()) {
+    merged->result.overall.sums.warnings.insert_range(
+        testing::merge_corpora(files.report, files.corpus));
+  }
   const testing::search_result& r = merged->result;
   files.name = merged->name;
   files.aims = merged->aims;
@@ -29,15 +35,7 @@ int merge_command(testing::search_options files, const CLI::App& sim) {
   if (const absl::Status written = testing::write_result_files(r, files); !written.ok())
     return refuse_sim(std::string{written.message()}, exit_internal_error);
   std::cout << "report: " << files.report << "/index.html\n";
-  const int code = verdict_code(testing::verdict_of(r));
-  if (files.corpus.empty()) return code;
-  const auto kept = testing::merge_corpora(files.report, files.corpus);
-  if (!kept.ok()) {
-    const int refused = refuse_sim(kept.status());
-    return r.ok() ? refused : code;
-  }
-  std::cout << "corpus: " << *kept << " kept runs in " << files.corpus << "\n";
-  return code;
+  return verdict_code(testing::verdict_of(r));
 }
 
 }  // namespace
@@ -50,7 +48,7 @@ void add_merge_command(CLI::App& sim, int& exit_code) {
   merge->add_option("--json", files->json_file, "Write the groups of failures to this file")
       ->type_name("FILE");
   merge->add_option("--junit", files->junit_file, "The same as JUnit XML")->type_name("FILE");
-  merge->add_option("--corpus", files->corpus, "Write the joined corpus of the shards there")
+  merge->add_option("--corpus", files->corpus, "Add what the shards have learnt to this corpus")
       ->type_name("DIR");
   merge->callback([files, &sim, &exit_code] { exit_code = merge_command(*files, sim); });
 }

@@ -100,6 +100,8 @@ int search_system(
             "--shard, --json and --junit. For a system, also leave out --reports-max and known "
             "failures."));
   }
+  if (command.count("--corpus") != 0 && flags.corpus.empty())
+    return refuse_sim("--corpus needs a directory, and got an empty text");
   testing::search_options limits{
       .runs = seeds ? seeds->size() : 0,
       .aims = flags.search,

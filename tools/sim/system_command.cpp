@@ -147,7 +147,8 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
 
 int run_system(const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
   guest::debugging debug{flags.trace_calls};
-  for (const std::string& output : {flags.report, flags.out, flags.json_file, flags.junit_file})
+  for (const std::string& output :
+       {flags.report, flags.out, flags.json_file, flags.junit_file, flags.corpus})
     if (!output.empty()) debug.outputs.push_back(output);
   absl::Status fits = flags.cores_at.empty()
                           ? absl::OkStatus()

@@ -17,13 +17,15 @@ atlas::atlas(const stored_places& earlier) {
   }
 }
 
-stored_places atlas::to_store() const {
+stored_places atlas::to_store(bool has_looked) const {
   constexpr std::uint64_t idle_searches_max = 5;
   stored_places all = unconfirmed_;
   for (const auto& [role, places] : by_role_) {
     for (const auto& [at, facts] : places)
       if (at.kind != sim::place_kind::instruction || facts.fired != 0) all[{role, at}] = facts;
   }
+  for (auto& [key, facts] : all)
+    if (!has_looked && facts.idle_searches != 0) --facts.idle_searches;
   std::erase_if(
       all, [](const auto& each) { return each.second.idle_searches >= idle_searches_max; });
   return all;

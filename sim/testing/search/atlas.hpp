@@ -38,8 +38,9 @@ class atlas {
   atlas& operator=(atlas&&) = default;
   ~atlas() = default;
 
-  /// Leaves out what several searches have not reached, and instructions without a fault.
-  [[nodiscard]] stored_places to_store() const;
+  /// Leaves out what several searches have not reached, and instructions without a fault. This
+  /// search counts among those only if it `has_looked`.
+  [[nodiscard]] stored_places to_store(bool has_looked) const;
 
   /// Adds what a run has noted.
   void learn(const sim::scenario& what, const sim::place_notes& notes);

@@ -100,7 +100,8 @@ search_memory memory_in(const json& j) {
       places_in(j.at("places")),
       {std::move(runs), j.at("features").get<std::set<sim::feature>>()},
       j.at("drawing").get<std::uint32_t>(),
-      j.at("used_seeds").get<std::uint64_t>()};
+      j.at("used_seeds").get<std::uint64_t>(),
+      j.at("skipped_seeds").get<std::uint64_t>()};
 }
 
 }  // namespace
@@ -146,6 +147,7 @@ absl::Status write_corpus_file(
       {"format", corpus_format},
       {"drawing", memory.drawing},
       {"used_seeds", memory.used_seeds},
+      {"skipped_seeds", memory.skipped_seeds},
       {"places", json_of_places(memory.places)},
       {"runs", memory.kept.runs()},
       {"features", memory.kept.seen()}};

@@ -18,9 +18,10 @@ struct search_memory {
   /// A hash of how scenarios are drawn. With another one, the kept runs may have faults that the
   /// system does not allow any more.
   std::uint32_t drawing = 0;
-  std::uint64_t used_seeds = 0;  ///< the next search skips so many
+  std::uint64_t used_seeds = 0;     ///< the next search skips so many
+  std::uint64_t skipped_seeds = 0;  ///< the `used_seeds` of the memory from which the search began
 
-  /// Adds what another shard has learnt.
+  /// Adds what another search has learnt. If that has another `drawing`, only its kept runs stay.
   void join(const search_memory& other);
 };
 

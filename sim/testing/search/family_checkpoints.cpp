@@ -19,9 +19,15 @@ const checkpoint* family_checkpoints::find(const planned_run& run) const {
 }
 
 void family_checkpoints::keep_only(const std::function<bool(const run_family&)>& is_needed) {
-  for (const entry& each : all_)
-    if (refusal_.empty()) refusal_ = each.point->refusal();
-  all_.remove_if([&is_needed](const entry& each) { return !is_needed(*each.family); });
+  // A single refusal may have a passing cause, such as a guest that was killed from outside.
+  constexpr std::uint64_t refusals_max = 3;
+  all_.remove_if([&](const entry& each) {
+    if (is_needed(*each.family)) return false;
+    const std::string why = each.point->refusal();
+    refusals_in_a_row_ = why.empty() ? 0 : refusals_in_a_row_ + 1;
+    if (refusals_in_a_row_ == refusals_max) refusal_ = why;
+    return true;
+  });
 }
 
 std::chrono::milliseconds family_checkpoints::cpu_time() const {

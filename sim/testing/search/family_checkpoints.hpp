@@ -22,7 +22,7 @@ class family_checkpoints {
   /// Ends those of the other families.
   void keep_only(const std::function<bool(const run_family&)>& is_needed);
 
-  /// Why the guests cannot be forked; empty unless a checkpoint has found that.
+  /// Why the guests cannot be forked; empty unless several checkpoints have found that.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
   /// See `checkpoint::cpu_time`.
   [[nodiscard]] std::chrono::milliseconds cpu_time() const;
@@ -34,6 +34,7 @@ class family_checkpoints {
   };
 
   std::list<entry> all_;
+  std::uint64_t refusals_in_a_row_ = 0;
   std::string refusal_;
 };
 

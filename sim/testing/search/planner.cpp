@@ -52,7 +52,9 @@ planner::planner(const runner& runs, search_memory earlier)
       corpus_(earlier.drawing == drawing_ ? std::move(earlier.kept) : corpus{}) {}
 
 search_memory planner::memory() const {
-  return {atlas_.to_store(), corpus_, drawing_};
+  // A broken build, or a search that was ended early, says nothing about the places.
+  constexpr std::uint64_t passed_runs_min = 16;
+  return {atlas_.to_store(passed_runs_ >= passed_runs_min), corpus_, drawing_};
 }
 
 planned_run planner::plan(std::uint64_t run, std::uint64_t seed) {

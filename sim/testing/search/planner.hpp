@@ -46,7 +46,7 @@ class planner {
   [[nodiscard]] bool continues(const run_family& family) const;
   [[nodiscard]] const atlas& places() const { return atlas_; }
   [[nodiscard]] std::uint64_t kept_count() const { return corpus_.runs().size(); }
-  /// Its `used_seeds` is 0.
+  /// Its counts of seeds are 0.
   [[nodiscard]] search_memory memory() const;
 
  private:

@@ -61,7 +61,7 @@ class search_loop {
   search_result take() && {
     if (!found_.overall.ok()) return std::move(found_);
     run_all();
-    require(write_corpus());
+    save_corpus();
     if (!sums_.excused_seeds.empty() && !is_interrupted())
       run_without_faults(sums_.excused_seeds.front());
     note_progress();
@@ -103,8 +103,15 @@ class search_loop {
     if (!planner_ || limits_.corpus.empty()) return absl::OkStatus();
     corpus_written_at_ = watch_.elapsed();
     search_memory memory = planner_->memory();
+    memory.skipped_seeds = skipped_seeds_;
     memory.used_seeds = skipped_seeds_ + sums_.runs * (shard_ ? shard_->part.count : 1);
     return write_corpus_file(memory, shard_ ? how_.directory : limits_.corpus);
+  }
+
+  // The verdict does not depend on the corpus.
+  void save_corpus() {
+    if (const absl::Status written = write_corpus(); !written.ok())
+      sums_.warnings.insert(absl::StrCat("the corpus was not saved: ", written.message()));
   }
 
   // A search that is killed must leave neither an earlier result nor an empty file.
@@ -232,7 +239,7 @@ class search_loop {
     const bool has_passed = outcome.ok() && outcome.sums.inconclusive == 0;
     if (planner_) lessons_.push_back({std::move(planned), std::move(outcome.places), has_passed});
     // A search that is killed keeps most of what it has learnt.
-    if (watch_.elapsed() > corpus_written_at_ + std::chrono::minutes{1}) require(write_corpus());
+    if (watch_.elapsed() > corpus_written_at_ + std::chrono::minutes{1}) save_corpus();
     show_progress();
     return !has_used_budget() && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
   }

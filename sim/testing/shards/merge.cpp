@@ -12,7 +12,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <ranges>
 #include <set>
@@ -195,23 +194,32 @@ absl::StatusOr<merged_shards> merge_shards(const std::filesystem::path& director
   return std::move(all).take();
 }
 
-absl::StatusOr<std::uint64_t> merge_corpora(
+std::vector<std::string> merge_corpora(
     const std::filesystem::path& directory, const std::filesystem::path& corpus) {
-  auto shards = shards_in(directory);
-  if (!shards.ok()) return shards.status();
-  std::erase_if(*shards, std::not_fn(has_corpus_file));
-  if (shards->empty()) {
-    return absl::InvalidArgumentError(
-        "no shard has a corpus. Run the shards with --search and --corpus too");
+  std::vector<std::string> problems;
+  const auto keep_old = [&problems](const auto& why) {
+    problems.push_back(absl::StrCat("the corpus is unchanged: ", why));
+    return problems;
+  };
+  const absl::StatusOr<search_memory> old = read_corpus_file(corpus);
+  if (!old.ok()) return keep_old(old.status().message());
+  std::vector<search_memory> parts;
+  for (const auto& each : shards_in(directory).value_or(std::set<std::filesystem::path>{})) {
+    absl::StatusOr<search_memory> read = read_corpus_file(each);
+    if (!read.ok()) problems.emplace_back(read.status().message());
+    if (read.ok() && has_corpus_file(each)) parts.push_back(*std::move(read));
   }
-  search_memory all;
-  for (const std::filesystem::path& each : *shards) {
-    const absl::StatusOr<search_memory> read = read_corpus_file(each);
-    if (!read.ok()) return read.status();
-    all.join(*read);
-  }
-  if (absl::Status written = write_corpus_file(all, corpus); !written.ok()) return written;
-  return all.kept.runs().size();
+  if (parts.empty()) return keep_old("no shard has one. Give the shards --corpus too");
+  if (std::ranges::count(parts, parts.front().drawing, &search_memory::drawing)
+      != std::ssize(parts))
+    return keep_old("the shards have searched different systems");
+  // A shard that began with the old corpus has all of it that still fits.
+  const bool has_old = std::ranges::contains(parts, old->used_seeds, &search_memory::skipped_seeds);
+  search_memory all = has_old ? search_memory{} : *old;
+  for (const search_memory& each : parts)
+    all.join(each);
+  const absl::Status written = write_corpus_file(all, corpus);
+  return written.ok() ? problems : keep_old(written.message());
 }
 
 }  // namespace atomix::testing

@@ -8,6 +8,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 namespace atomix::testing {
 
@@ -22,9 +23,9 @@ struct merged_shards {
 /// Errors: invalid_argument – `directory` cannot be read.
 [[nodiscard]] absl::StatusOr<merged_shards> merge_shards(const std::filesystem::path& directory);
 
-/// Joins what these shards have learnt, and replaces the file in `corpus` by that. Returns the
-/// number of kept runs. Errors: invalid_argument – no shard has a corpus; those of the file system.
-[[nodiscard]] absl::StatusOr<std::uint64_t> merge_corpora(
+/// Adds what these shards have learnt to the file in `corpus`. Returns a warning for each problem,
+/// because the verdict does not depend on that.
+[[nodiscard]] std::vector<std::string> merge_corpora(
     const std::filesystem::path& directory, const std::filesystem::path& corpus);
 
 }  // namespace atomix::testing

@@ -128,7 +128,7 @@ void check_fault_sizes(const toml::table& table, const testing::options& how) {
     if (table.contains(key) && (given.count() <= 0 || given > most))
       refuse_at(*table.get(key), absl::StrCat(key, " must be from 1 ms to ", words));
   };
-  check("longest_fault", how.longest_fault, how.time, "the time of the run. Raise time");
+  check("longest_fault", how.longest_fault, how.time, "the value of time");
   check("clock_skew", how.clock_skew, std::chrono::days{30}, "30 days");
 }
 

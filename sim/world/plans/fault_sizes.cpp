@@ -17,6 +17,15 @@ bool is_drawn_clock_jump(const fault& f) {
   return is_drawn_for_nodes(f) && f.kind == fault_kind::clock_jump;
 }
 
+// A crash would end the pause, and so would the end of another pause. Requires: `pause` is not
+// an element of the plan, but a copy.
+void spare_paused_hosts(const fault& pause, fault_plan& plan) {
+  std::erase_if(plan.faults, [&pause](const fault& f) {
+    return f != pause && (f.group & pause.group) != 0 && !has_trait<kind_facts::partitions>(f.kind)
+           && f.start < pause.start + pause.duration && pause.start < f.start + f.duration;
+  });
+}
+
 }  // namespace
 
 void lengthen_a_fault(prng rng, sim_duration time, sim_duration longest, fault_plan& plan) {
@@ -30,6 +39,7 @@ void lengthen_a_fault(prng rng, sim_duration time, sim_duration longest, fault_p
   const sim_duration length = rng.between(longest_usual, longest);
   fault& chosen = *candidates[rng.below(candidates.size())];
   chosen.duration = std::min(length, time - chosen.start);
+  if (chosen.kind == fault_kind::paused) spare_paused_hosts(fault{chosen}, plan);
 }
 
 void shorten_faults(sim_duration longest, fault_plan& plan) {

@@ -103,6 +103,31 @@ class Corpus(SystemTest):
         self.assertEqual(set(self.corpus()["features"]), {*parts[0]["features"], *parts[1]["features"]})
         self.assertEqual(self.corpus()["used_seeds"], 24)
 
+    def test_a_merge_loses_nothing_of_the_corpus_and_keeps_its_verdict(self):
+        self.write_system()
+        self.search(24, "--corpus", "kept")
+        before = self.corpus()
+        self.search(4, "--corpus", "mistyped", "--out", "out", "--shard", "1/1")
+        for has_warning in (False, True):
+            done = subprocess.run([SIM, "sim", "merge", "out", "--corpus", "kept"], cwd=self.folder, capture_output=True, text=True)
+            self.assertEqual((done.returncode, "the corpus is unchanged" in done.stdout), (VALID, has_warning))
+            self.assertLessEqual(set(before["features"]), set(self.corpus()["features"]))
+            self.assertEqual(self.corpus()["used_seeds"], 24)
+            (self.folder / "out/shard-1-of-1/corpus.json").write_text("{")
+
+    def test_searches_of_a_broken_build_keep_the_places(self):
+        self.write_system()
+        self.search(20, "--corpus", "kept")
+        before = self.corpus()["places"]
+        self.write("exit 127", OPTIONS, HEAD)
+        for _ in range(6):
+            self.play("--search", "--corpus", "kept", code=INVALID)
+        self.assertEqual(self.corpus()["places"], before)
+
+    def test_guests_do_not_see_the_corpus(self):
+        self.write_system("[ ! -e kept ] || echo BUG")
+        self.search(4, "--corpus", "kept")
+
     def test_failures_of_branches_replay_and_do_not_depend_on_the_jobs(self):
         self.write(f'[ -e /data/lives ] || {{ {SLOW_START}; }}; {COUNTS_LIVES}; [ $n -lt 3 ] || echo "BUG: $(od -An -N1 -a /dev/urandom)"; exec sleep 1000', OPTIONS, HEAD)
         results = []
