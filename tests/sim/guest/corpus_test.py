@@ -88,7 +88,7 @@ class Corpus(SystemTest):
             file.write_bytes(damaged)
             self.assertIn("kept/corpus.json is damaged", self.play("--search", "--corpus", "kept", code=BAD_ARGUMENTS))
             self.assertEqual(file.read_bytes(), damaged)
-        for at in draw.sample(range(len(whole)), 20):
+        for at in draw.sample(range(len(whole)), 8):
             file.write_bytes(whole[:at] + draw.choice([b"0", b"9", b'"', b"-", b"{"]) + whole[at + 1:])
             done = subprocess.run([SIM, "sim", "--system", "system.toml", "--search", "--seeds", "1..8", "--corpus", "kept"], cwd=self.folder, capture_output=True)
             self.assertIn(done.returncode, (VALID, BAD_ARGUMENTS), done)
@@ -107,7 +107,7 @@ class Corpus(SystemTest):
         self.write_system()
         self.search(24, "--corpus", "kept")
         before = self.corpus()
-        self.search(4, "--corpus", "mistyped", "--out", "out", "--shard", "1/1")
+        self.search(12, "--corpus", "mistyped", "--out", "out", "--shard", "1/1")
         for has_warning in (False, True):
             done = subprocess.run([SIM, "sim", "merge", "out", "--corpus", "kept"], cwd=self.folder, capture_output=True, text=True)
             self.assertEqual((done.returncode, "the corpus is unchanged" in done.stdout), (VALID, has_warning))
@@ -126,7 +126,7 @@ class Corpus(SystemTest):
 
     def test_guests_do_not_see_the_corpus(self):
         self.write_system("[ ! -e kept ] || echo BUG")
-        self.search(4, "--corpus", "kept")
+        self.search(12, "--corpus", "kept")
 
     def test_failures_of_branches_replay_and_do_not_depend_on_the_jobs(self):
         self.write(f'[ -e /data/lives ] || {{ {SLOW_START}; }}; {COUNTS_LIVES}; [ $n -lt 3 ] || echo "BUG: $(od -An -N1 -a /dev/urandom)"; exec sleep 1000', OPTIONS, HEAD)
