@@ -107,7 +107,8 @@ class SizesOfFaults(SystemTest):
         self.assertLessEqual(max(int(size) for _, size in steps), 300)
 
     def test_sizes_that_cannot_apply_are_refused(self):
-        for line, why in (('clock_skew = "1s"', "have no clock-jump"), ('longest_fault = "11s"', "the value of time"), ('longest_fault = "0s"', "from 1 ms")):
+        for line, why in (('clock_skew = "1s"', "have no clock-jump"), ('longest_fault = "11s"', "the value of time"),
+                          ('longest_fault = "0s"', "from 1 ms")):
             self.write("sleep 1000", head=line + "\n")
             self.assertIn(why, self.play(code=BAD_ARGUMENTS))
 

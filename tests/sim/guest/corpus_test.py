@@ -90,7 +90,8 @@ class Corpus(SystemTest):
             self.assertEqual(file.read_bytes(), damaged)
         for at in draw.sample(range(len(whole)), 8):
             file.write_bytes(whole[:at] + draw.choice([b"0", b"9", b'"', b"-", b"{"]) + whole[at + 1:])
-            done = subprocess.run([SIM, "sim", "--system", "system.toml", "--search", "--seeds", "1..8", "--corpus", "kept"], cwd=self.folder, capture_output=True)
+            command = [SIM, "sim", "--system", "system.toml", "--search", "--seeds", "1..8", "--corpus", "kept"]
+            done = subprocess.run(command, cwd=self.folder, capture_output=True)
             self.assertIn(done.returncode, (VALID, BAD_ARGUMENTS), done)
 
     def test_the_merge_joins_what_the_shards_have_learnt(self):
@@ -129,7 +130,8 @@ class Corpus(SystemTest):
         self.search(12, "--corpus", "kept")
 
     def test_failures_of_branches_replay_and_do_not_depend_on_the_jobs(self):
-        self.write(f'[ -e /data/lives ] || {{ {SLOW_START}; }}; {COUNTS_LIVES}; [ $n -lt 3 ] || echo "BUG: $(od -An -N1 -a /dev/urandom)"; exec sleep 1000', OPTIONS, HEAD)
+        bug = '[ $n -lt 3 ] || echo "BUG: $(od -An -N1 -a /dev/urandom)"'
+        self.write(f"[ -e /data/lives ] || {{ {SLOW_START}; }}; {COUNTS_LIVES}; {bug}; exec sleep 1000", OPTIONS, HEAD)
         results = []
         for jobs in (1, 3):
             found = self.search(40, "--jobs", jobs, "--report", "report", code=INVALID)
@@ -148,8 +150,8 @@ class Corpus(SystemTest):
 
     def test_no_process_outlives_a_killed_search(self):
         self.write(f"cd /data; exec {PROGRAM} keep-state", OPTIONS, HEAD)
-        search = subprocess.Popen([SIM, "sim", "--system", "system.toml", "--search", "--jobs", "2"], cwd=self.folder, start_new_session=True,
-                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        search = subprocess.Popen([SIM, "sim", "--system", "system.toml", "--search", "--jobs", "2"], cwd=self.folder,
+                                  start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.addCleanup(search.wait)
         self.addCleanup(search.kill)
 
