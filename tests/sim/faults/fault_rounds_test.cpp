@@ -89,9 +89,10 @@ TEST(long_faults, come_in_a_third_of_the_long_runs) {
 TEST(long_faults, are_not_ended_by_a_short_pause) {
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     fault_plan plan;
-    for (sim_time start = second; start < 60 * second; start += 2 * second)
+    for (sim_time start = second; start < 60 * second; start += 2 * second) {
       plan.faults.push_back(
           {.kind = fault_kind::paused, .start = start, .duration = second, .group = 1});
+    }
     lengthen_a_fault(prng{seed}, 60 * second, 20 * second, plan);
     for (std::size_t i = 1; i < plan.faults.size(); ++i)
       EXPECT_LE(plan.faults[i - 1].start + plan.faults[i - 1].duration, plan.faults[i].start);
