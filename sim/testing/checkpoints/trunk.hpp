@@ -24,8 +24,8 @@ struct trunk_status {
   enum class phase : std::uint8_t { running, serving, refused };
 
   std::atomic<phase> now = phase::running;
-  std::atomic<std::int64_t> cpu_ms =
-      0;                            ///< also of its guests, and of the branches that have ended
+  /// Also of its guests, and of the branches that have ended.
+  std::atomic<std::int64_t> cpu_ms = 0;
   std::array<char, 200> refusal{};  ///< why it cannot fork; written before `now`
 };
 

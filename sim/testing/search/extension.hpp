@@ -13,8 +13,8 @@ namespace atomix::testing {
     sim::scenario what, const sim::place_notes& notes, sim::sim_duration length);
 
 /// Returns a scenario that runs as `beginning` does, and then goes on with faults of `other`. If
-/// the beginning ends when the guests are ready, the calls are those of `other` too. Requires:
-/// `beginning` has no fault that starts after its end.
+/// the beginning ends when the guests are ready, the calls are those of `other` too.
+/// Requires: `beginning` has no fault that starts after its end.
 [[nodiscard]] sim::scenario extended(const run_beginning& beginning, const sim::scenario& other);
 
 }  // namespace atomix::testing

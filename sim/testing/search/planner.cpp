@@ -120,6 +120,7 @@ std::shared_ptr<const run_family> planner::family_of_kept_run(std::uint64_t run,
     corpus_.drop(kept->features.front());
     return nullptr;
   }
+  // These families are half as large, so that more of the kept runs get a turn.
   return std::make_shared<run_family>(run_family{
       *std::move(beginning), size_of_family(run, kept->stops / 2), kept->features.front()});
 }

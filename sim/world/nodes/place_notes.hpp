@@ -55,7 +55,8 @@ struct place_event {
 /// How far a run has come.
 struct run_point {
   sim_time at = 0;
-  std::uint64_t stops = 0;  ///< of all guests: a cost that is the same on each machine
+  /// Of all guests, with more weight for those that start: a cost that is the same on each machine.
+  std::uint64_t stops = 0;
 };
 
 /// The hash of something that a run has shown: see `run_features`.
