@@ -42,7 +42,6 @@ set_tests_properties(guest.server_campaigns PROPERTIES LABELS "e2e;scripts" TIME
 
 atomix_test(guest_test SOURCES checkpoint_test.cpp code_file_test.cpp command_test.cpp support_test.cpp DEPENDS atomix_testing atomix_guest GTest::gmock
             LABELS sim)
-target_compile_definitions(guest_test PRIVATE "GUEST_PROGRAM=\"$<TARGET_FILE:guest_program>\"")
 add_dependencies(guest_test guest_program)
 
 # A benchmark: see docs/use/guests.md.

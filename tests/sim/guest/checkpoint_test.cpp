@@ -14,13 +14,19 @@
 #include <set>
 #include <string>
 
+#include "tests/project_paths.hpp"
+
 namespace atomix::testing::checkpoint_test {
 namespace {
 
 constexpr std::chrono::minutes hang_limit{1};
 
+std::string guest_program() {
+  return program_directory() / "guest_program";
+}
+
 runner runner_of(const std::string& line, std::size_t count) {
-  const command_options options{.ready = "^ready", .folder = "/", .show = {GUEST_PROGRAM}};
+  const command_options options{.ready = "^ready", .folder = "/", .show = {guest_program()}};
   runner runs{system_of_nodes(
       [=] { return experiment{}.without_cluster().nodes("db", count, command(line, options)); })};
   EXPECT_TRUE(runs.prepare({.time = std::chrono::seconds{2}, .faults = "kill,pause,halves"}).ok());
@@ -29,7 +35,7 @@ runner runner_of(const std::string& line, std::size_t count) {
 }
 
 TEST(checkpoint, a_branch_runs_as_its_scenario_does_from_the_start) {
-  runner runs = runner_of("cd /data && exec " GUEST_PROGRAM " keep-state", 2);
+  runner runs = runner_of("cd /data && exec " + guest_program() + " keep-state", 2);
   runs.follow_places(sim::place_learning::survey, false);
   atlas known;
   known.learn(runs.draw(1), runs.run(runs.draw(1)).places);
@@ -57,7 +63,8 @@ TEST(checkpoint, a_branch_runs_as_its_scenario_does_from_the_start) {
 }
 
 TEST(checkpoint, refuses_a_program_that_lies_on_the_disk_of_its_node) {
-  runner runs = runner_of("cd /data && cp -n " GUEST_PROGRAM " own; exec ./own keep-state", 2);
+  runner runs =
+      runner_of("cd /data && cp -n " + guest_program() + " own; exec ./own keep-state", 2);
   const checkpoint point{runs, {runs.draw(1), 0}, hang_limit};
   EXPECT_FALSE(point.run(runs.draw(1)).has_value());
   EXPECT_THAT(point.refusal(), ::testing::HasSubstr("private mapping"));
