@@ -168,7 +168,7 @@ class guest_node {
     const std::uint64_t weight = log_.is_ready() ? 1 : 4;
     const std::uint64_t before = kernel_->counts().stops;
     const moment next = kernel_->run();
-    link_.stage.notes().stops += weight * (kernel_->counts().stops - before);
+    link_.stage.notes().cost += weight * (kernel_->counts().stops - before);
     return next;
   }
 

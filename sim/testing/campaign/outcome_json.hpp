@@ -41,12 +41,12 @@ inline void from_json(const nlohmann::json& j, place_sighting& seen) {
 }
 
 inline void to_json(nlohmann::json& j, const run_point& point) {
-  j = nlohmann::json::array({point.at, point.stops});
+  j = nlohmann::json::array({point.at, point.cost});
 }
 
 inline void from_json(const nlohmann::json& j, run_point& point) {
   j.at(0).get_to(point.at);
-  j.at(1).get_to(point.stops);
+  j.at(1).get_to(point.cost);
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(place_event, at, text, is_hold)
@@ -62,6 +62,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
     events,
     features,
     ready,
-    stops)
+    cost)
 
 }  // namespace atomix::sim

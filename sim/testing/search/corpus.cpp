@@ -33,7 +33,7 @@ bool corpus::learn(const sim::place_notes& notes, const beginning_writer& write)
     if (seen_.contains(feature)) continue;
     if (run.features.empty()) {
       end = point.at;
-      run.stops = point.stops;
+      run.cost = point.cost;
     }
     if (point.at <= end) run.features.push_back(feature);
   }

@@ -18,7 +18,7 @@ namespace atomix::testing {
 struct kept_run {
   std::string scenario;          ///< as a file, without the faults after `length`
   sim::sim_duration length = 0;  ///< from the moment at which the guests were ready
-  std::uint64_t stops = 0;       ///< what it costs up to there, with the start of the guests
+  std::uint64_t cost = 0;        ///< up to there, with the start of the guests
   /// What it was the first to show. The first of these is the one at its end, and identifies it.
   std::vector<sim::feature> features;
   std::uint64_t uses = 0;

@@ -19,7 +19,7 @@
 
 namespace atomix::testing {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(kept_run, scenario, length, stops, features, uses)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(kept_run, scenario, length, cost, features, uses)
 
 namespace {
 

@@ -90,12 +90,12 @@ bool planner::continues(const run_family& family) const {
 
 // A family has one network, one set of the kernel's choices, and one first leader. So it is only as
 // large as it must be to make its beginning cheap, and small at the start of a search.
-std::uint64_t planner::size_of_family(std::uint64_t run, std::uint64_t shared_stops) const {
+std::uint64_t planner::size_of_family(std::uint64_t run, std::uint64_t shared_cost) const {
   constexpr std::uint64_t size_max = 32;
   if (passed_runs_ == 0 || runs_.about().has_cluster) return 1;
-  const std::uint64_t usual = stops_ / passed_runs_;
-  const std::uint64_t rest = std::max(usual - std::min(usual, shared_stops), usual / 32) + 1;
-  return std::clamp<std::uint64_t>(std::min(16 * shared_stops / rest, run), 1, size_max);
+  const std::uint64_t usual = cost_ / passed_runs_;
+  const std::uint64_t rest = std::max(usual - std::min(usual, shared_cost), usual / 32) + 1;
+  return std::clamp<std::uint64_t>(std::min(16 * shared_cost / rest, run), 1, size_max);
 }
 
 // Very short runs are meant to test the first start, and a crash in it needs a start of its own.
@@ -103,7 +103,7 @@ std::shared_ptr<const run_family> planner::family_of_start(
     std::uint64_t run, const sim::scenario& first) const {
   constexpr std::uint64_t size_min = 4;
   const std::uint64_t size =
-      size_of_family(run, stops_until_ready_ / std::max<std::uint64_t>(passed_runs_, 1));
+      size_of_family(run, cost_until_ready_ / std::max<std::uint64_t>(passed_runs_, 1));
   if (size < size_min || first.time <= sim::second
       || std::ranges::any_of(first.faults.faults, &sim::fault::in_first_start))
     return nullptr;
@@ -122,7 +122,7 @@ std::shared_ptr<const run_family> planner::family_of_kept_run(std::uint64_t run,
   }
   // These families are half as large, so that more of the kept runs get a turn.
   return std::make_shared<run_family>(run_family{
-      *std::move(beginning), size_of_family(run, kept->stops / 2), kept->features.front()});
+      *std::move(beginning), size_of_family(run, kept->cost / 2), kept->features.front()});
 }
 
 // After a new build, a hold at an old offset could put a breakpoint into an instruction.
@@ -145,17 +145,17 @@ void planner::learn(const planned_run& run, const sim::place_notes& notes, bool 
   const auto kept_for = run.family == nullptr ? std::nullopt : run.family->kept_for;
   const bool is_spent = kept_for && (!has_passed || !notes.features.contains(*kept_for));
   if (is_spent) corpus_.drop(*kept_for);
-  if (is_spent || notes.ready.stops == 0) end_family(run.family.get());
-  if (!kept_for && notes.ready.stops != 0)
-    restarts_.add(run.avoids_restarts, notes.stops - notes.ready.stops);
+  if (is_spent || notes.ready.cost == 0) end_family(run.family.get());
+  if (!kept_for && notes.ready.cost != 0)
+    restarts_.add(run.avoids_restarts, notes.cost - notes.ready.cost);
   if (!has_passed) return;
   const bool is_new = corpus_.learn(notes, [&](sim::sim_duration length) {
     return file_of(beginning_of(run.what, notes, length), runs_);
   });
-  if (!kept_for) gains_.add(run.style, is_new, notes.stops - notes.ready.stops);
+  if (!kept_for) gains_.add(run.style, is_new, notes.cost - notes.ready.cost);
   ++passed_runs_;
-  stops_ += notes.stops;
-  stops_until_ready_ += notes.ready.stops;
+  cost_ += notes.cost;
+  cost_until_ready_ += notes.ready.cost;
 }
 
 }  // namespace atomix::testing

@@ -60,7 +60,7 @@ class planner {
   [[nodiscard]] std::shared_ptr<const run_family> family_of_kept_run(std::uint64_t run, prng rng);
   void end_family(const run_family* family);
   [[nodiscard]] std::optional<run_beginning> read(const kept_run& kept) const;
-  [[nodiscard]] std::uint64_t size_of_family(std::uint64_t run, std::uint64_t shared_stops) const;
+  [[nodiscard]] std::uint64_t size_of_family(std::uint64_t run, std::uint64_t shared_cost) const;
 
   const runner& runs_;
   const std::uint32_t drawing_;
@@ -71,8 +71,8 @@ class planner {
   std::array<lane, 4> lanes_;
   // Sums over the runs that have passed.
   std::uint64_t passed_runs_ = 0;
-  std::uint64_t stops_ = 0;
-  std::uint64_t stops_until_ready_ = 0;
+  std::uint64_t cost_ = 0;
+  std::uint64_t cost_until_ready_ = 0;
 };
 
 }  // namespace atomix::testing

@@ -26,18 +26,18 @@ restart_costs::restart_costs(const runner& runs) {
   if (std::erase_if(cheap_kinds_, restarts_nodes) == 0) cheap_kinds_.clear();
 }
 
-void restart_costs::add(bool avoids_restarts, std::uint64_t stops) {
+void restart_costs::add(bool avoids_restarts, std::uint64_t cost) {
   sums& own = avoids_restarts ? without_ : with_restarts_;
   ++own.runs;
-  own.stops += stops;
+  own.cost += cost;
 }
 
 // Restarts may add half to the cost of a run. At least an eighth of the runs have them.
 bool restart_costs::should_avoid(prng& rng) const {
   if (cheap_kinds_.empty() || with_restarts_.runs == 0) return false;
   if (without_.runs == 0) return rng.chance(1, 2);
-  const std::uint64_t costly = with_restarts_.stops / with_restarts_.runs + 1;
-  const std::uint64_t allowed = std::max(without_.stops / without_.runs * 3 / 2, costly / 8);
+  const std::uint64_t costly = with_restarts_.cost / with_restarts_.runs + 1;
+  const std::uint64_t allowed = std::max(without_.cost / without_.runs * 3 / 2, costly / 8);
   return !rng.chance(allowed, costly);
 }
 

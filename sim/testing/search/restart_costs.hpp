@@ -16,8 +16,8 @@ class restart_costs {
  public:
   explicit restart_costs(const runner& runs);
 
-  /// Counts a run. `stops` is its cost after the first start.
-  void add(bool avoids_restarts, std::uint64_t stops);
+  /// Counts a run. `cost` leaves out the first start.
+  void add(bool avoids_restarts, std::uint64_t cost);
   /// Whether the next run should have only the `cheap_kinds`.
   [[nodiscard]] bool should_avoid(prng& rng) const;
   [[nodiscard]] const std::set<sim::fault_kind>& cheap_kinds() const { return cheap_kinds_; }
@@ -25,7 +25,7 @@ class restart_costs {
  private:
   struct sums {
     std::uint64_t runs = 0;
-    std::uint64_t stops = 0;
+    std::uint64_t cost = 0;
   };
 
   std::set<sim::fault_kind> cheap_kinds_;  // empty if no run may avoid restarts

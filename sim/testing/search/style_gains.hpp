@@ -21,16 +21,16 @@ inline constexpr std::size_t aiming_style_count = 6;
 
 class style_gains {
  public:
-  /// Counts a run. `stops` is its cost.
-  void add(aiming_style style, bool has_shown_something_new, std::uint64_t stops);
-  /// Returns 16 for a style that gains as much for each stop as all do together. The result is from
+  /// Counts a run.
+  void add(aiming_style style, bool has_shown_something_new, std::uint64_t cost);
+  /// Returns 16 for a style that gains as much for its cost as all do together. The result is from
   /// 4 to 64, because a style that shows nothing new may still find a bug.
   [[nodiscard]] std::uint64_t weight_of(aiming_style style) const;
 
  private:
   struct sums {
     std::uint64_t gains = 0;
-    std::uint64_t stops = 0;
+    std::uint64_t cost = 0;
   };
 
   std::array<sums, aiming_style_count> by_style_{};

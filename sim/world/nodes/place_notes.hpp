@@ -55,8 +55,8 @@ struct place_event {
 /// How far a run has come.
 struct run_point {
   sim_time at = 0;
-  /// Of all guests, with more weight for those that start: a cost that is the same on each machine.
-  std::uint64_t stops = 0;
+  /// The stops of all guests, with more weight for those that start. It is equal on all machines.
+  std::uint64_t cost = 0;
 };
 
 /// The hash of something that a run has shown: see `run_features`.
@@ -74,7 +74,7 @@ struct place_notes {
   std::vector<place_event> events;
   std::map<feature, run_point> features;  ///< each with its first appearance
   run_point ready;                        ///< where the faults began
-  std::uint64_t stops = 0;                ///< so far
+  std::uint64_t cost = 0;                 ///< so far
 };
 
 }  // namespace atomix::sim

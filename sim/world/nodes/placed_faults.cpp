@@ -47,7 +47,7 @@ void placed_faults::begin(
     std::span<const placed_fault> plan, sim_time end, place_learning learning, bool explains) {
   if (plan.empty() && learning == place_learning::nothing && !explains) return;
   guest_stage& stage = processes_.guests();
-  stage.notes().ready = {world_.now(), stage.notes().stops};
+  stage.notes().ready = {world_.now(), stage.notes().cost};
   // A run that is extended from a later moment would have too little time left.
   if (learning != place_learning::nothing)
     features_.emplace(world_, stage.notes(), end - (end - world_.now()) / 4);

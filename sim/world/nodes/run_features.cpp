@@ -24,7 +24,7 @@ feature feature_of(const Parts&... parts) {
 
 void run_features::add(feature shown) {
   if (clock_.now() < end_ && notes_.features.size() < features_max)
-    notes_.features.try_emplace(shown, run_point{clock_.now(), notes_.stops});
+    notes_.features.try_emplace(shown, run_point{clock_.now(), notes_.cost});
 }
 
 void run_features::count(feature shown) {

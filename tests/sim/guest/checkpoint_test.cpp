@@ -55,7 +55,7 @@ TEST(checkpoint, a_branch_runs_as_its_scenario_does_from_the_start) {
       const run_outcome straight = runs.run(whole);
       EXPECT_TRUE(straight.ok()) << straight.found.sentence;
       EXPECT_EQ(branch.trace_hash, straight.trace_hash) << other << " " << point.refusal();
-      EXPECT_EQ(branch.places.stops, straight.places.stops) << other;
+      EXPECT_EQ(branch.places.cost, straight.places.cost) << other;
       hashes.insert(branch.trace_hash);
     }
   }
