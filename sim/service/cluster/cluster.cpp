@@ -173,10 +173,8 @@ void cluster::interrupt_start(replica_state& m) {
 void cluster::start(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
-  excuse_unsealed_corruption(m);
+  note_damage_at_start(m);
   m.is_stopping = m.has_closed_log = false;
-  m.starts_unreadable =
-      m.media->fails_reads() || (m.damage_lasts == permanence::temporary && has_damaged_log(m));
   m.media->allow_mappings();
   m.observer->hide_corruption_of(*m.media);
   interrupt_start(m);
@@ -220,6 +218,7 @@ void cluster::start(std::size_t replica) {
   if (started.ok()) {
     m.actors = *std::move(started);
     if (m.actors->view().damage->is_repairing()) return;
+    m.starts_unreadable = false;
     note_intact(replica);
     if (has_damaged_log(m))
       findings_.add("recovery", "overlooks the damage of " + m.damaged_segment, m.box.name());

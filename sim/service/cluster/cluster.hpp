@@ -222,7 +222,7 @@ class cluster {
     std::set<node_id> unreadable_numbers = {};  // the ids that it gave up for a read error
     std::int64_t clock_error_ms = 0;
     bool had_corruption = false;
-    bool starts_unreadable = false;  // its disk failed reads when its actors last started
+    bool starts_unreadable = false;  // a read error at its start excuses its next new id, once
     bool lacks_file = false;
     std::set<std::string> lost_files = {};
     bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail
@@ -262,7 +262,8 @@ class cluster {
   void check_snapshots(const replica_state& m);
 
   [[nodiscard]] static bool has_damaged_log(const replica_state& m);
-  void excuse_unsealed_corruption(replica_state& m);
+  void note_damage_at_start(replica_state& m);
+  [[nodiscard]] static bool has_passing_damage(const replica_state& m);
   [[nodiscard]] actors::log_sink checked_log_of(const replica_state& m);
   void on_restart(std::size_t replica);
   void on_applicant(replica_state& m);

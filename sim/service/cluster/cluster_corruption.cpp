@@ -43,6 +43,10 @@ bool cluster::has_damaged_log(const replica_state& m) {
          && has_harmful_corruption(*m.media);
 }
 
+bool cluster::has_passing_damage(const replica_state& m) {
+  return m.damage_lasts == permanence::temporary && has_damaged_log(m);
+}
+
 bool cluster::has_lasting_damage(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
   return m.damage_lasts == permanence::permanent && has_damaged_log(m);
@@ -111,9 +115,10 @@ bool cluster::is_repairing(std::size_t replica) const {
          || (m.actors != nullptr && m.actors->view().damage->is_repairing());
 }
 
-/// No replica can tell such damage from a torn write, so Raft's assumptions would not hold.
-void cluster::excuse_unsealed_corruption(replica_state& m) {
+void cluster::note_damage_at_start(replica_state& m) {
+  m.starts_unreadable = m.media->fails_reads() || has_passing_damage(m);
   if (has_damaged_log(m)) return;  // later records prove that these bytes were durable
+  // No replica can tell unsealed damage from a torn write, so Raft's assumptions would not hold.
   const corruption_at_end found = undo_corruption_at_end(*m.media);
   if (found == corruption_at_end::none) return;
   if (found == corruption_at_end::seal_is_ignored
@@ -128,9 +133,7 @@ void cluster::excuse_unsealed_corruption(replica_state& m) {
 
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
-  excuse_unsealed_corruption(m);
-  m.starts_unreadable =
-      m.media->fails_reads() || (m.damage_lasts == permanence::temporary && has_damaged_log(m));
+  note_damage_at_start(m);
   if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media).ok())
     note_intact(replica);
   properties_.restarted(m.number);

@@ -112,14 +112,15 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
   const bool lacks_note =
       m.lost_files.contains(data_path("renewed")) && number == actors::id_of(m.uuid);
   if (lacks_note) count_exempt(conditional::scrubbed_disk);
-  const bool is_damaged = lacks_note || m.lacks_file || m.starts_unreadable
+  const bool was_unreadable = std::exchange(m.starts_unreadable, false);
+  const bool is_damaged = lacks_note || m.lacks_file || was_unreadable
                           || (m.had_corruption && has_harmful_corruption(*m.media));
   // An applicant goes on under its old id if a read error passes before it is admitted. One that
   // cannot read the note of its admission does so until a later start can.
-  const bool may_pass = m.damage_lasts == permanence::temporary && has_damaged_log(m);
-  if (m.starts_unreadable || (may_pass && !m.unreadable_numbers.contains(number)))
+  if (was_unreadable || (has_passing_damage(m) && !m.unreadable_numbers.contains(number)))
     m.unreadable_numbers.insert(m.number);
-  count_case(conditional::new_id, m.unreadable_numbers.contains(number));
+  const bool has_passed = was_unreadable && !m.media->fails_reads() && !has_passing_damage(m);
+  count_case(conditional::new_id, has_passed || m.unreadable_numbers.contains(number));
   if (m.unreadable_numbers.contains(number)) {
     sometimes(probe::read_error_passes);
   } else if (m.real_media == nullptr && is_damaged) {

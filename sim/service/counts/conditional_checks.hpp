@@ -27,6 +27,7 @@ namespace atomix::sim {
   X(relayed_refusal, "a leader greets a relayed caller, or refuses it for a valid reason") \
   X(one_cluster, "clients meet one cluster; a reused address or a relay may lead to a second") \
   X(snapshot_transfer, "a member fetches a snapshot again only for a reason") \
+  X(endless_work, "recovery ends after the faults, unless a small disk cannot hold the snapshot") \
   X(catching_up, "a run recovers in time; a long transfer of a snapshot extends that") \
   X(lost_leadership, "a client is told of the loss of a lock or leadership, if it had one") \
   X(mirror_reached, "a mirror has the revision that it reports, unless its session has expired") \
@@ -35,6 +36,7 @@ namespace atomix::sim {
   X(shards_run, "every shard and role has a function in a calm window") \
   X(given_up_removal, "a poll or take that is given up loses no element") \
   X(logged_error, "a fault explains an error in a member's log") \
+  X(durable_disk, "a disk holds what its member promised; after a lost file, once it is whole") \
   X(log_sealed, "an idle log ends with a seal") \
   X(scrubbed_disk, "an altered disk is intact after two passes of the scrubber") \
   X(changed_state, "a member whose state has changed in memory is found; its machines may throw") \
@@ -45,7 +47,7 @@ namespace atomix::sim {
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \
   X(revoked_watch, "a revoked rule ends a watch, unless its check waits for room") \
-  X(new_id, "a member takes a new id only after damage; a read error may change it back") \
+  X(new_id, "a member takes a new id only for damage, or for a read error that has just passed") \
   X(answered_role, "a member answers an operator by its role, unless that has just changed")
 // clang-format on
 

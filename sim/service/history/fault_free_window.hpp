@@ -2,7 +2,7 @@
 /// \file The part of a run in which no fault is active, so that everything must make progress.
 #pragma once
 
-#include "sim/world/engine/time.hpp"
+#include "sim/world/network/network.hpp"
 
 #include <algorithm>
 
@@ -10,6 +10,10 @@ namespace atomix::sim {
 
 /// The time that a cluster gets to elect a leader, and its clients to find it.
 inline constexpr sim_duration time_to_find_back = 5 * second;
+/// The time that replicas may need to notice a dead connection, and to dial again. If it is idle,
+/// only the kernel's keep-alive finds out.
+inline constexpr sim_duration time_to_miss_others =
+    keep_alive_idle + keep_alive_timeout + 2 * second;
 
 /// From `begin` on there are no faults, and all hosts have had time to reconnect. Later a minority
 /// may be struck permanently; the others must then go on after `time_to_find_back`.

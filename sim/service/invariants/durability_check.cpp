@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/invariants/durability_check.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/invariants/majorities.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -18,46 +19,37 @@ bool holds_entry(const raft::recovered_state& kept, const raft::entry_id& id) {
 
 }  // namespace
 
-const raft::recovered_state* durability_check::recover(node& n) {
-  if (n.read_version == n.media->media_version()) return &n.kept;
+bool durability_check::recover(node& n) {
+  if (n.read_version == n.media->media_version()) return true;
   auto log = recover_copy(*n.media);
   if (!log.ok()) {
     findings_.add(
         "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
-    return nullptr;
+    return false;
   }
   n.read_version = n.media->media_version();
   n.kept = std::move(log->recovered);
-  return &n.kept;
+  return true;
 }
 
-void durability_check::check_promises(node_id id, const raft::recovered_state& kept) {
+bool durability_check::look_at(node_id id) {
+  node& n = nodes_.at(id);
+  count_case(conditional::durable_disk, n.lacks_file);
+  if (n.lacks_file) return true;
+  if (!recover(n)) return false;
   const std::string forgotten = given_.of(id).forgotten_by(
-      kept.state, [&](const raft::entry_id& entry) { return holds_entry(kept, entry); });
-  if (forgotten.empty()) return;
-  findings_.add(
-      "votes and acknowledgements are durable",
-      absl::StrCat("its disk lacks ", forgotten),
-      nodes_.at(id).name);
-}
-
-void durability_check::look_at(node_id id) {
-  if (nodes_.at(id).lacks_file) return;
-  if (const auto* const kept = recover(nodes_.at(id))) check_promises(id, *kept);
+      n.kept.state, [&](const raft::entry_id& entry) { return holds_entry(n.kept, entry); });
+  if (!forgotten.empty())
+    findings_.add("votes and acknowledgements are durable", "its disk lacks " + forgotten, n.name);
+  return true;
 }
 
 void durability_check::check(const raft::entry_id& last, const raft::configuration& members) {
   std::set<node_id> holding;
   std::string without;
   for (auto& [id, n] : nodes_) {
-    if (n.lacks_file) {
-      holding.insert(id);
-      continue;
-    }
-    const auto* const kept = recover(n);
-    if (kept == nullptr) return;
-    check_promises(id, *kept);
-    if (holds_entry(*kept, last)) {
+    if (!look_at(id)) return;
+    if (n.lacks_file || holds_entry(n.kept, last)) {
       holding.insert(id);
     } else {
       absl::StrAppend(&without, without.empty() ? "" : ", ", n.name);
@@ -70,13 +62,12 @@ void durability_check::check_contents(
     const std::vector<committed_entry>& log, const raft::configuration& members) {
   std::vector<std::set<node_id>> holding(log.size());
   for (auto& [id, n] : nodes_) {
-    const auto* const found = n.lacks_file ? &n.kept : recover(n);
-    if (found == nullptr) return;
+    if (!n.lacks_file && !recover(n)) return;
     for (std::size_t i = 0; i < log.size(); ++i) {
       const index_t index = log[i].entry.id.index;
-      const raft::entry* const kept = found->find(index);
+      const raft::entry* const kept = n.kept.find(index);
       // The content of snapshots is compared elsewhere, whenever a node starts from one.
-      const bool is_in_snapshot = index <= found->start.id.index;
+      const bool is_in_snapshot = index <= n.kept.start.id.index;
       if (n.lacks_file || is_in_snapshot || (kept != nullptr && *kept == log[i].entry))
         holding[i].insert(id);
     }

@@ -35,8 +35,8 @@ class durability_check {
   /// Checks every node's promises, and that a majority of the disks of `members`, including nodes
   /// that are down, hold the log up to `last`.
   void check(const raft::entry_id& last, const raft::configuration& members);
-  /// Checks the promises of one node.
-  void look_at(node_id id);
+  /// Checks the promises of one node. Returns false if its disk cannot be recovered.
+  bool look_at(node_id id);
   /// Checks that a majority holds each of these entries, byte by byte.
   /// Requires: `log` is all that was committed.
   void check_contents(const std::vector<committed_entry>& log, const raft::configuration& members);
@@ -51,10 +51,9 @@ class durability_check {
     bool lacks_file = false;
   };
 
-  /// Recovers the node's disk. If that fails, it adds a finding and returns null. Reads the media
-  /// only if they have changed.
-  [[nodiscard]] const raft::recovered_state* recover(node& n);
-  void check_promises(node_id id, const raft::recovered_state& kept);
+  /// Recovers the node's disk into `kept`. If that fails, it adds a finding and returns false.
+  /// Reads the media only if they have changed.
+  [[nodiscard]] bool recover(node& n);
   void check_majority(
       const std::set<node_id>& holding,
       const raft::configuration& members,

@@ -11,11 +11,6 @@
 
 namespace atomix::sim {
 
-/// The time that replicas may need to notice a dead connection, and to dial again. If it is idle,
-/// only the kernel's keep-alive finds out.
-inline constexpr sim_duration time_to_miss_others =
-    keep_alive_idle + keep_alive_timeout + 2 * second;
-
 inline void expect_links(const cluster& replicas, findings& found) {
   count_checked(conditional::peers_reconnect);
   const std::string apart = replicas.disconnected_pair();

@@ -41,8 +41,12 @@ fault_free_window fault_free_window_until(const scenario& s, sim_time now) {
     if (f.lasting) quiet.blow = std::min(quiet.blow, f.start);
   // Clients that were told of few replicas must have had time to learn of the others.
   if (settings.untold != 0 && quiet.blow < quiet.begin) return {};
-  // A member with a new disk waits until the forgotten connections of its old process time out.
-  if (quiet.blow < quiet.end && s.faults.has(fault_kind::firewall)
+  // A member with a new disk waits until the forgotten connections of its old process time out. A
+  // blow before that leaves no majority to admit it.
+  const auto outlasts_blow = [&quiet](const fault& f) {
+    return f.kind == fault_kind::firewall && quiet.blow < f.start + time_to_miss_others;
+  };
+  if (quiet.blow < quiet.end && std::ranges::any_of(s.faults.faults, outlasts_blow)
       && (s.faults.has(fault_kind::restored_backup) || s.faults.has(fault_kind::recovered_disk))) {
     count_exempt(conditional::fault_free_window);
     quiet.end = quiet.blow;

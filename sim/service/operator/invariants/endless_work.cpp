@@ -66,12 +66,13 @@ void endless_work::on_frame(const arriving_frame& frame) {
   const std::uint64_t room = context_.cluster.disk_of(frame.to).free_bytes();
   if (*kind == exchange::log_begins
       && has_snapshot_beyond(context_.cluster.disk_of(frame.from), room))
-    return count_exempt(conditional::space_limit);
+    return count_exempt(conditional::endless_work);
   if (++rounds_in_window_ > rounds_in_window_max)
     report("again and again, although the last fault is long over");
 }
 
 void endless_work::check_at_rest() {
+  count_checked(conditional::endless_work);
   const auto is_at_rest = [this] {
     return context_.world.now() >= last_request_ + time_of_rest;
   };
