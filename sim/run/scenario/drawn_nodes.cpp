@@ -61,11 +61,12 @@ scenario draw_nodes(const std::vector<user_node>& nodes, const run_options& opti
   const bool is_planned = options.plan || options.steps;
   prng style = w.rng_for("rounds");
   const bool has_rounds = !is_planned && style.chance(1, 3);
-  if (auto rounds = has_rounds ? draw_rounds(style, pools, limits) : std::nullopt) {
+  const bool has_calls = std::ranges::any_of(nodes, &user_node::calls_a_second);
+  if (auto rounds = has_rounds ? draw_rounds(style, pools, limits, has_calls) : std::nullopt) {
     drawn.faults = *std::move(rounds);
-  } else {
-    add_faults_of_users(w, pools, limits, options.steps.get(), drawn.faults);
+    return drawn;
   }
+  add_faults_of_users(w, pools, limits, options.steps.get(), drawn.faults);
   if (is_planned) return drawn;
   if (std::ranges::any_of(nodes, &user_node::is_guest)) {
     const sim_duration longest =
@@ -73,8 +74,7 @@ scenario draw_nodes(const std::vector<user_node>& nodes, const run_options& opti
     lengthen_a_fault(w.rng_for("long fault"), drawn.time, longest, drawn.faults);
     step_times_of_day_ahead(w.rng_for("time of day"), drawn.faults);
   }
-  if (std::ranges::any_of(nodes, &user_node::calls_a_second))
-    leave_gap_for_guests(w.rng_for("gap"), limits.duration, drawn.faults);
+  if (has_calls) leave_gap_for_guests(w.rng_for("gap"), limits.duration, drawn.faults);
   return drawn;
 }
 

@@ -2,7 +2,6 @@
 #include "sim/testing/search/aiming.hpp"
 
 #include "sim/world/engine/world.hpp"
-#include "sim/world/plans/fault_gap.hpp"
 #include "sim/world/plans/fault_rounds.hpp"
 #include "sim/world/plans/fault_sizes.hpp"
 
@@ -278,10 +277,9 @@ class aimer {
 
   void play_rounds() {
     if (limits_.keeps_faults) return;
-    auto rounds =
-        sim::draw_rounds(rng_.fork(), {run_.hosts(), false}, {run_.time, 0, 0, limits_.kinds});
+    auto rounds = sim::draw_rounds(
+        rng_.fork(), {run_.hosts(), false}, {run_.time, 0, 0, limits_.kinds}, !run_.calls.empty());
     if (!rounds) return;
-    if (!run_.calls.empty()) sim::leave_gap_for_guests(rng_.fork(), run_.time, *rounds);
     keep_ordinary_faults(0);
     run_.faults.faults.append_range(rounds->faults);
     std::ranges::stable_sort(run_.faults.faults, {}, &sim::fault::start);

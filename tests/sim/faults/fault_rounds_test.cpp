@@ -23,11 +23,15 @@ std::vector<user_node> guests(std::size_t members) {
 }
 
 std::vector<fault_plan> drawn_rounds(
-    const std::vector<user_node>& nodes, sim_duration time, const std::set<fault_kind>& kinds) {
+    const std::vector<user_node>& nodes,
+    sim_duration time,
+    const std::set<fault_kind>& kinds,
+    bool needs_gap = false) {
   const fault_pools pools{{0, 0, nodes}, false};
   std::vector<fault_plan> all;
   for (std::uint64_t seed = 0; seed < seeds; ++seed)
-    if (const auto plan = draw_rounds(prng{seed}, pools, {time, 0, 0, kinds})) all.push_back(*plan);
+    if (const auto plan = draw_rounds(prng{seed}, pools, {time, 0, 0, kinds}, needs_gap))
+      all.push_back(*plan);
   return all;
 }
 
@@ -61,6 +65,24 @@ TEST(fault_rounds, most_runs_hit_each_member) {
     return hit == 7;
   };
   EXPECT_GT(std::ranges::count_if(all, hits_each), std::ssize(all) * 4 / 5);
+}
+
+// A gap among them would leave a system with slow elections only two rounds with commits.
+TEST(fault_rounds, a_third_of_the_runs_have_three_long_rounds_without_a_gap) {
+  const auto is_long = [](const fault_plan& plan) {
+    std::uint64_t hit = 0;
+    sim_time end = plan.faults.front().start;
+    for (const fault& f : plan.faults) {
+      if (f.start != end || f.duration < 2'900 * millisecond) return false;
+      hit ^= f.group;
+      end += f.duration;
+    }
+    return plan.faults.size() == 3 && hit == 7;
+  };
+  const auto count =
+      std::ranges::count_if(drawn_rounds(guests(3), 10 * second, usual, true), is_long);
+  EXPECT_GT(count, std::int64_t{seeds} / 4);
+  EXPECT_LT(count, std::int64_t{seeds} / 2);
 }
 
 TEST(fault_rounds, lengths_grow_with_the_run) {
