@@ -4,11 +4,10 @@
 #include "sim/run/interruption.hpp"
 #include "sim/testing/accidents/run_watch.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/forking.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,7 +17,6 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
-#include <new>
 #include <shared_mutex>
 #include <system_error>
 #include <vector>
@@ -100,21 +98,15 @@ class child_pool::child {
       ::kill(process_, SIGKILL);
       reap();
     }
-    if (shared_ != nullptr) ::munmap(shared_, sizeof(shared_page));
   }
 
   [[nodiscard]] absl::Status start(const child_work& work) {
     is_quiet_ = work.is_quiet;
-    void* const page = ::mmap(
-        nullptr, sizeof(shared_page), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (page == MAP_FAILED) return cannot_start_child();
-    shared_ = new (page) shared_page;
-    if (!answer_pipe_.open() || !error_pipe_.open()) return cannot_start_child();
-    std::fflush(nullptr);  // else the child would write the buffered output again
-    const pid_t parent = ::getpid();
-    process_ = ::fork();
+    shared_ = make_shared_page<shared_state>();
+    if (!shared_ || !answer_pipe_.open() || !error_pipe_.open()) return cannot_start_child();
+    process_ = fork_child();
     if (process_ < 0) return cannot_start_child();
-    if (process_ == 0) live(work, parent);
+    if (process_ == 0) live(work);
     answer_pipe_.enter_parent();
     error_pipe_.enter_parent();
     return absl::OkStatus();
@@ -144,14 +136,12 @@ class child_pool::child {
   }
 
  private:
-  struct shared_page {
+  struct shared_state {
     accident seen;
     bool has_answered = false;
   };
 
-  [[noreturn]] void live(const child_work& work, pid_t parent) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != parent) ::_exit(1);
+  [[noreturn]] void live(const child_work& work) {
     ::dup2(error_pipe_.writing_end(), STDERR_FILENO);
     std::optional<run_watch> watch;
     try {
@@ -174,7 +164,7 @@ class child_pool::child {
 
   pid_t process_ = -1;
   bool is_quiet_ = false;
-  shared_page* shared_ = nullptr;
+  shared_page<shared_state> shared_;
   child_pipe answer_pipe_;
   child_pipe error_pipe_;
   std::string answer_;

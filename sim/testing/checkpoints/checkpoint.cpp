@@ -4,14 +4,10 @@
 #include "sim/run/scenario/scenario_file.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
-#include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
-#include <cstdio>
-#include <new>
 #include <utility>
 
 namespace atomix::testing {
@@ -20,30 +16,20 @@ checkpoint::checkpoint(
     runner& runs, const run_beginning& beginning, std::chrono::milliseconds hang_limit)
     : about_(runs.about()) {
   auto [ours, theirs] = local_socket::make_pair();
-  if (!ours.is_open()) return;
-  void* const page = ::mmap(
-      nullptr, sizeof(trunk_status), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (page == MAP_FAILED) return;
-  status_ = new (page) trunk_status;
+  if (!ours.is_open() || status_ == nullptr) return;
   requests_ = std::move(ours);
-  std::fflush(nullptr);  // else the child would write the buffered output again
-  const pid_t parent = ::getpid();
-  trunk_ = ::fork();
+  trunk_ = fork_child();
   if (trunk_ != 0) return;
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) ::_exit(1);
   runs.follow_places(sim::place_learning::events, false);
   become_trunk(runs, beginning, hang_limit, std::move(theirs), *status_);
 }
 
 // A trunk that ends by itself reaps its guests, so that their processor time is counted.
 checkpoint::~checkpoint() {
-  if (trunk_ > 0) {
-    requests_.shut_down();
-    if (status_->now == trunk_status::phase::running) ::kill(trunk_, SIGKILL);
-    TEMP_FAILURE_RETRY(::waitpid(trunk_, nullptr, 0));
-  }
-  if (status_ != nullptr) ::munmap(status_, sizeof(trunk_status));
+  if (trunk_ <= 0) return;
+  requests_.shut_down();
+  if (status_->now == trunk_status::phase::running) ::kill(trunk_, SIGKILL);
+  TEMP_FAILURE_RETRY(::waitpid(trunk_, nullptr, 0));
 }
 
 std::optional<run_outcome> checkpoint::run(const sim::scenario& whole) const {

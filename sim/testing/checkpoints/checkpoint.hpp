@@ -3,6 +3,7 @@
 /// That only saves time: each of those gives the same outcome from its start.
 #pragma once
 
+#include "sim/testing/campaign/forking.hpp"
 #include "sim/testing/checkpoints/trunk.hpp"
 
 #include <sys/types.h>
@@ -34,7 +35,7 @@ class checkpoint {
 
  private:
   const sim::system_description& about_;
-  trunk_status* status_ = nullptr;  // null if no process could start
+  const shared_page<trunk_status> status_ = make_shared_page<trunk_status>();  // may be null
   local_socket requests_;
   pid_t trunk_ = -1;
 };
