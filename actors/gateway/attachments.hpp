@@ -90,6 +90,8 @@ class attachment {
     return std::uint64_t{1} << ((kind + (kind >> 8U)) % 64);
   }
   void complete_upto(std::uint64_t sequence);
+  void begin_again_at(std::uint64_t sequence);
+  void drop_waiting();
 
   net::connection_id connection_;
   std::uint64_t attempt_ = 0;     // the client numbers its attempts to attach
@@ -101,6 +103,9 @@ class attachment {
   std::size_t proposed_ = 0;      // how many of them are proposed; the next two fields sum those
   std::chrono::nanoseconds work_{0};
   std::uint64_t log_bytes_ = 0;
+  std::uint64_t earlier_bytes_ =
+      0;  // proposed before the client began again, up to `earlier_last_`
+  std::uint64_t earlier_last_ = 0;
   std::uint64_t tried_kinds_ = 0;
   shared_bytes closing_;
   bool is_gap_reported_ = false;

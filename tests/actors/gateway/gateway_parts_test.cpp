@@ -94,6 +94,30 @@ TEST_F(repeated_commands, hold_back_nothing_once_the_client_has_their_replies) {
   EXPECT_EQ(a->next_waiting()->view(), "8");
 }
 
+TEST_F(repeated_commands, take_room_until_they_are_applied_although_the_client_begins_again) {
+  wire::Attach request;
+  request.set_session(5);
+  request.set_next_sequence(3);
+  ASSERT_TRUE(all.attach(second_client, request).value());
+  all.disconnect(second_client);
+  ASSERT_EQ(all.bytes_in_flight(), 1U);
+  session_reply reply;
+  reply.reply.sequence = 4;
+  EXPECT_FALSE(a->accept_reply(reply));
+  EXPECT_EQ(all.bytes_in_flight(), 0U);
+}
+
+TEST_F(repeated_commands, take_room_although_a_crowded_leader_forgets_those_that_wait) {
+  wire::Attach other;
+  for (std::uint64_t number = 10; number < 100'010; ++number) {
+    other.set_session(number);
+    ASSERT_TRUE(all.attach(net::connection_id{number}, other).value());
+  }
+  EXPECT_TRUE(all.disconnect(first_client).empty());
+  ASSERT_EQ(all.bytes_in_flight(), 1U);
+  EXPECT_EQ(a->expected(), 5U);
+}
+
 TEST(session_openings_test, a_repeated_token_counts_for_the_last_connection_only) {
   session_openings openings;
   for (unsigned i = 0; i < openings_max; ++i)
