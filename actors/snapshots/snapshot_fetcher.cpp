@@ -95,7 +95,9 @@ void snapshot_fetcher::fetch(node_id from, index_t at_least, snapshot_use use) {
   const bool is_same = download_ && download_->from == from && download_->use >= use;
   if (is_same || (download_ && download_->is_storing)) {
     download_->active_at = port_.now();
-    if (!std::exchange(download_->has_progress, false) && !download_->is_storing) look_for_losses();
+    // The sender does not say when a snapshot that was coming is there.
+    const bool is_idle = !std::exchange(download_->has_progress, false) || !download_->window;
+    if (is_idle && !download_->is_storing) look_for_losses();
     return;
   }
   if (port_.now() < retry_at_) return;
@@ -139,7 +141,8 @@ void snapshot_fetcher::receive(node_id from, wire::SnapshotPart& part) {
   if (!download_ || download_->from != from || download_->is_complete) return;
   if (damaged_from_ == from && !download_->window) damaged_from_ = {};
   if (part.is_coming()) {
-    download_->has_progress = true;
+    // That is progress only once, because the sender may never finish it.
+    download_->has_progress = !std::exchange(download_->was_coming, true);
     download_->ask_again_at = {};
     return;
   }

@@ -59,6 +59,7 @@ class snapshot_fetcher {
     bool is_storing = false;
     bool is_complete = false;  // it is being checked
     bool has_progress = true;
+    bool was_coming = false;  // the sender has said that it is still taking the snapshot
   };
 
   [[nodiscard]] wire::SnapshotRequest request_for(std::uint64_t offset) const;

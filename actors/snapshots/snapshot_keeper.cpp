@@ -105,7 +105,9 @@ void adopt(
     // A damaged snapshot cannot be the fallback of the new one.
     if (!s.sender->is_newest_damaged()) s.parts.older = s.parts.newest;
     s.parts.newest = last;
-    s.bytes_covered = s.bytes_due;
+    // A fetched snapshot may lag far behind the last reminder. Then the next one is due sooner.
+    const std::uint64_t lag_max = 2 * std::max(s.parts.log_bytes, bytes);
+    s.bytes_covered = std::min(s.bytes_due, s.bytes_in_newest + lag_max);
     s.applied.forget_upto(last.index);
     s.failed_attempts = 0;
     s.parts.newest_bytes = bytes;

@@ -116,6 +116,15 @@ TEST_F(snapshot_transfer, copies_the_file_and_keeps_the_log_after_it) {
   EXPECT_EQ(sender.cut_point({term_t{1}, index_t{9}}), last);
 }
 
+TEST_F(snapshot_transfer, each_reminder_asks_again_for_a_snapshot_that_was_coming) {
+  fetch(index_t{9});
+  ASSERT_TRUE(fetcher.makes_progress());
+  requested = {};
+  fetch(index_t{9});
+  EXPECT_EQ(requested, index_t{9});
+  EXPECT_FALSE(fetcher.makes_progress()) << "a leader must go on to another member";
+}
+
 TEST_F(snapshot_transfer, a_stalled_download_that_nobody_wants_is_removed) {
   fetch_first_parts();
   wait(std::chrono::seconds{25});
