@@ -23,8 +23,7 @@ bool durability_check::recover(node& n) {
   if (n.read_version == n.media->media_version()) return true;
   auto log = recover_copy(*n.media);
   if (!log.ok()) {
-    findings_.add(
-        "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
+    findings_.add("recovery", "its disk cannot be read: " + log.status().ToString(), n.name);
     return false;
   }
   n.read_version = n.media->media_version();
@@ -81,10 +80,8 @@ void durability_check::check_majority(
     const raft::configuration& members,
     const raft::entry_id& what,
     const std::string& without) {
-  const auto holds_it = [&holding](node_id id) {
-    return holding.contains(id);
-  };
-  if (members.voters.empty() || is_majority(members, holds_it)) return;
+  if (members.voters.empty()) return;
+  if (is_majority(members, [&holding](node_id id) { return holding.contains(id); })) return;
   findings_.add(
       "committed entries are durable",
       absl::StrFormat(

@@ -163,7 +163,7 @@ class leading_program final : public library_program {
   // role and shard. A tiny `events_max` then ends that session too, and so on for ever.
   void ask_for_fewer_events(unsigned expiries) {
     if (expiries >= 1 && member_) {
-      count_case(conditional::shards_run, true);
+      count_exempt(conditional::shards_run);
       leave_shards();
     }
     for (std::size_t role = 1; expiries >= 2 && role < candidates_.size(); ++role)
@@ -200,12 +200,17 @@ class leading_program final : public library_program {
     const bool is_calm =
         calm.holds_at(now)
         && now + time_to_find_back > calm.begin + holdings().timeout_of_sessions + time_to_settle;
-    if (!is_calm || now < turns_.table().unsettled_until || !member_) return;
-    count_checked(conditional::shards_run);
-    if (const std::string idle = idle_role(time_to_settle); !idle.empty()) {
-      report(
-          "roles have leaders", "no function runs for " + idle + ", although no fault is active");
-    }
+    // A full cluster refuses candidates. The last reads show that they enter once it has room.
+    const auto lacks_room = [](const auto& candidate) {
+      return candidate && absl::IsResourceExhausted(candidate->last_error());
+    };
+    const bool is_refused = lacks_room(member_) || std::ranges::any_of(candidates_, lacks_room);
+    const bool applies = is_calm && now >= turns_.table().unsettled_until && member_;
+    if (applies) count_case(conditional::shards_run, is_refused);
+    if (is_refused) return unsettle();
+    const std::string idle = applies ? idle_role(time_to_settle) : "";
+    if (idle.empty()) return;
+    report("roles have leaders", "no function runs for " + idle + ", although no fault is active");
   }
 
   // This holds during faults too. A query follows the commands of its session, so if a shard's lock
