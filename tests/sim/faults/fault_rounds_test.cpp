@@ -29,9 +29,10 @@ std::vector<fault_plan> drawn_rounds(
     bool needs_gap = false) {
   const fault_pools pools{{0, 0, nodes}, false};
   std::vector<fault_plan> all;
-  for (std::uint64_t seed = 0; seed < seeds; ++seed)
-    if (const auto plan = draw_rounds(prng{seed}, pools, {time, 0, 0, kinds}, needs_gap))
-      all.push_back(*plan);
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+    const auto plan = draw_rounds(prng{seed}, pools, {time, 0, 0, kinds}, needs_gap);
+    if (plan) all.push_back(*plan);
+  }
   return all;
 }
 
