@@ -103,9 +103,8 @@ class attachment {
   std::size_t proposed_ = 0;      // how many of them are proposed; the next two fields sum those
   std::chrono::nanoseconds work_{0};
   std::uint64_t log_bytes_ = 0;
-  std::uint64_t earlier_bytes_ =
-      0;  // proposed before the client began again, up to `earlier_last_`
-  std::uint64_t earlier_last_ = 0;
+  std::uint64_t earlier_bytes_ = 0;  // of commands proposed before the client began again
+  std::uint64_t earlier_last_ = 0;   // the last of those commands
   std::uint64_t tried_kinds_ = 0;
   shared_bytes closing_;
   bool is_gap_reported_ = false;
