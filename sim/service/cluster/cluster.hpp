@@ -290,9 +290,8 @@ class cluster {
   bool may_stop_for_damage_ = false;
   std::size_t damage_due_ = 0;
   std::vector<actors::member> members_;
-  std::map<node_id, std::size_t> numbers_;  // the replica of each id that was ever used
-  std::vector<std::unique_ptr<disk>>
-      emptied_;  // replaced disks: the check of durability still reads them
+  std::map<node_id, std::size_t> numbers_;      // the replica of each id that was ever used
+  std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks, which the checks still read
   std::vector<std::unique_ptr<replica_state>> replicas_;
   client_pool clients_{options_, members_};
   std::uint64_t restarts_ = 0;
