@@ -30,6 +30,12 @@ class copied_state_drill : public drill {
     ASSERT_NO_FATAL_FAILURE(drill::SetUp());
     restart_faulty({actors::feature_compares});
     EXPECT_TRUE(succeeds(number_.set(5)));
+    await_copy();  // this one may have been asked for before the write, and lack it
+    await_copy();
+    ASSERT_FALSE(has_failed());
+  }
+
+  void await_copy() {
     const std::size_t before = copier_.log().size();
     const auto is_copied = [&] {
       return absl::StrContains(copier_.log().substr(before), "from " + faulty_.setup().name + ".");
@@ -39,7 +45,6 @@ class copied_state_drill : public drill {
       context().wait(50 * millisecond);
     }
     EXPECT_TRUE(is_copied()) << "the leader copies the snapshots of each follower";
-    ASSERT_FALSE(has_failed());
   }
 
   void restart_faulty(const std::set<std::string>& withheld) const {
