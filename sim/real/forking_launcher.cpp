@@ -5,11 +5,11 @@
 #include "sim/real/process_events.hpp"
 #include "sim/real/routed_datagrams.hpp"
 #include "sim/real/routed_transport.hpp"
+#include "sim/run/forking.hpp"
 
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <fcntl.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -26,15 +26,6 @@ sigset_t awaited_signals() {
   sigaddset(&all, SIGTERM);
   sigaddset(&all, stop_programs_signal);
   return all;
-}
-
-pid_t fork_dependent() {
-  const pid_t parent = ::getpid();
-  const pid_t child = ::fork();
-  if (child != 0) return child;
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) ::_exit(1);
-  return 0;
 }
 
 void exit_on_error(const absl::Status& result) {
@@ -167,8 +158,7 @@ replica start_member(const launch::local_process& self, client_programs& system)
 forking_launcher::forking_launcher(const cluster_description& about, const host_counts& hosts) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
-  std::fflush(nullptr);
-  first_copy_ = fork_dependent();
+  first_copy_ = fork_child();
   socket_ = first_copy_ == 0 ? ends[1] : ends[0];
   ::close(first_copy_ == 0 ? ends[0] : ends[1]);
   try {
@@ -196,7 +186,7 @@ void forking_launcher::serve(const cluster_description& about, const host_counts
         absl::string_view{request.data(), static_cast<std::size_t>(size)}, absl::MaxSplits(' ', 4));
     const bool starts = f.size() > 1;
     const int answer =
-        starts ? fork_dependent() : launch::process_launcher::reap(std::stoi(f[0])).value_or(-1);
+        starts ? fork_child() : launch::process_launcher::reap(std::stoi(f[0])).value_or(-1);
     if (starts && answer == 0)
       live({f[0], f[1], f[2], f[4], static_cast<std::uint16_t>(std::stoi(f[3]))}, about, hosts);
     ::send(socket_, &answer, sizeof answer, MSG_NOSIGNAL);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/child_pool.hpp"
 
+#include "sim/run/forking.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/testing/accidents/run_watch.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
-#include "sim/testing/campaign/forking.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -102,9 +102,9 @@ class child_pool::child {
 
   [[nodiscard]] absl::Status start(const child_work& work) {
     is_quiet_ = work.is_quiet;
-    shared_ = make_shared_page<shared_state>();
+    shared_ = sim::make_shared_page<shared_state>();
     if (!shared_ || !answer_pipe_.open() || !error_pipe_.open()) return cannot_start_child();
-    process_ = fork_child();
+    process_ = sim::fork_child();
     if (process_ < 0) return cannot_start_child();
     if (process_ == 0) live(work);
     answer_pipe_.enter_parent();
@@ -164,7 +164,7 @@ class child_pool::child {
 
   pid_t process_ = -1;
   bool is_quiet_ = false;
-  shared_page<shared_state> shared_;
+  sim::shared_page<shared_state> shared_;
   child_pipe answer_pipe_;
   child_pipe error_pipe_;
   std::string answer_;

@@ -18,7 +18,7 @@ checkpoint::checkpoint(
   auto [ours, theirs] = local_socket::make_pair();
   if (!ours.is_open() || status_ == nullptr) return;
   requests_ = std::move(ours);
-  trunk_ = fork_child();
+  trunk_ = sim::fork_child();
   if (trunk_ != 0) return;
   runs.follow_places(sim::place_learning::events, false);
   become_trunk(runs, beginning, hang_limit, std::move(theirs), *status_);

@@ -3,7 +3,7 @@
 /// That only saves time: each of those gives the same outcome from its start.
 #pragma once
 
-#include "sim/testing/campaign/forking.hpp"
+#include "sim/run/forking.hpp"
 #include "sim/testing/checkpoints/trunk.hpp"
 
 #include <sys/types.h>
@@ -35,7 +35,8 @@ class checkpoint {
 
  private:
   const sim::system_description& about_;
-  const shared_page<trunk_status> status_ = make_shared_page<trunk_status>();  // may be null
+  const sim::shared_page<trunk_status> status_ =
+      sim::make_shared_page<trunk_status>();  // may be null
   local_socket requests_;
   pid_t trunk_ = -1;
 };

@@ -12,7 +12,7 @@
 #include <new>
 #include <type_traits>
 
-namespace atomix::testing {
+namespace atomix::sim {
 
 template <class T>
 struct page_unmapper {
@@ -43,4 +43,4 @@ template <class T>
   return 0;
 }
 
-}  // namespace atomix::testing
+}  // namespace atomix::sim
