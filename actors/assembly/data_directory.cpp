@@ -79,6 +79,33 @@ absl::Status load_snapshot(const world& world, const replica_setup& setup, opene
   return absl::OkStatus();
 }
 
+// Any one of these reads may fail, so only a note that was understood counts.
+bool may_note_admission(raft::file_system& files, const std::string& directory) {
+  const member_notes notes{
+      files, directory, member_notes::owner_of(files, directory, note::cluster)};
+  const auto read = notes.read(note::cluster);
+  if (absl::IsDataLoss(read.status()) && !raft::is_unreadable(read.status())) return false;
+  if (const auto noted = cluster_note::parse(read.value_or(note_values{})))
+    return noted->is_admitted;
+  return !absl::IsNotFound(
+      files.open(notes.path_of(note::cluster), raft::open_mode::existing).status());
+}
+
+// A read error may have hidden that the member was admitted under another UUID. A later start would
+// then set aside the files, with all that the member has acknowledged until then.
+absl::Status cancel_hidden_admission(
+    const world& world, const replica_setup& setup, const opened_directory& opened) {
+  if (!opened.known.last || !may_note_admission(*world.files, setup.directory))
+    return absl::OkStatus();
+  const std::string path = opened.notes.path_of(note::cluster);
+  world.log(severity::warning, path + " could not be read, and is replaced. Check this disk.");
+  const cluster_note own = cluster_note::of(*opened.known.last, opened.members, setup.cluster);
+  if (opened.notes.write(note::cluster, own.values()).ok()) return absl::OkStatus();
+  // A removal needs no room. The scrubber writes the note later.
+  const absl::Status removed = world.files->remove(path);
+  return removed.ok() ? world.files->sync_directory(setup.directory) : removed;
+}
+
 }  // namespace
 
 absl::StatusOr<opened_directory> open_directory(const world& world, const replica_setup& setup) {
@@ -104,6 +131,7 @@ absl::StatusOr<opened_directory> open_directory(const world& world, const replic
   auto members = members_to_begin_with(setup, made.found, made.known, made.notes, world.log);
   if (!members.ok()) return members.status();
   made.members = *std::move(members);
+  if (auto ok = cancel_hidden_admission(world, setup, made); !ok.ok()) return ok;
   return made;
 }
 

@@ -26,7 +26,7 @@ struct cluster_note {
   /// A leader has admitted the member under the note's UUID. Its damaged files may still be there.
   bool is_admitted = false;
 
-  /// Requires: `c` is committed, and has this member.
+  /// If `c` is not committed, the caller must write the note again once one is.
   [[nodiscard]] static cluster_note of(
       const raft::configuration& c, const membership_setup& own, const std::string& cluster_name);
   /// Returns nothing if the values name no cluster.
