@@ -221,11 +221,15 @@ std::string upgrade_sentences(const member_answers& given) {
 }
 
 std::string verdict_sentences(const cluster_health& health) {
-  return absl::StrCat(
-      health.is_good() ? "Healthy." : "Not healthy.",
+  const bool lacks_leader =
+      std::ranges::contains(health.problems, health_issue::no_leader, &health_finding::issue);
+  const std::string reserve = absl::StrCat(
       " The cluster survives ",
       health.survives,
-      health.survives == 1 ? " more failure." : " more failures.",
+      health.survives == 1 ? " more failure." : " more failures.");
+  return absl::StrCat(
+      health.is_good() ? "Healthy." : "Not healthy.",
+      lacks_leader ? " No leader answers, so calls wait or fail." : reserve,
       health.uuid.empty() ? "" : absl::StrCat(" Its UUID is ", escaped(health.uuid), "."));
 }
 

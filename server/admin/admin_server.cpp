@@ -192,7 +192,9 @@ struct admin_server::parts {
     if (own->resource_counts.empty()) hide_resources(found.health.problems);
     const auto labelled = with_labels(*own, found.answers, reader);
     const std::lock_guard lock{mutex};
-    return reply(overviews.next(found, labelled).json(), "application/json; charset=utf-8");
+    overview view = overviews.next(found, labelled);
+    view.server = own->name;
+    return reply(view.json(), "application/json; charset=utf-8");
   }
 
   // A request that asks the member may block, so it is returned as work for a thread.

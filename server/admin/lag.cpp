@@ -19,7 +19,7 @@ field::datum lag_of(const std::string& name, const member_status* leader) {
   if (leader == nullptr) return {};
   if (leader->name == name) return std::uint64_t{0};
   for (const member_status::peer& peer : leader->members) {
-    if (peer.name == name && peer.kind != member_kind::reserve)
+    if (peer.name == name && peer.kind != member_kind::reserve && peer.match != 0)
       return leader->last - std::min(leader->last, peer.match);
   }
   return {};

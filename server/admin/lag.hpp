@@ -9,9 +9,11 @@
 
 namespace atomix::server {
 
-/// Returns how far the member's log is behind the leader's, according to the leader.
+/// Returns how far the log of a silent member is behind the leader's, according to the leader.
+/// Nothing if it has not answered this leader, which then knows nothing of its log.
 [[nodiscard]] field::datum lag_of(const std::string& name, const member_status* leader);
-/// Like the overload above, but matches by id, so it works if two members have the same name.
+/// The same for a member that answers. It matches by id, so it works if two members have the same
+/// name.
 [[nodiscard]] field::datum lag_of(const member_status& member, const member_status* leader);
 
 }  // namespace atomix::server

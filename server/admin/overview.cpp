@@ -78,7 +78,8 @@ std::string overview::json() const {
          {"text", f.sentence}});
   }
   text.pop_back();
-  const record health{{"verdict", verdict}, {"survives", survives}, {"cluster_uuid", cluster_uuid}};
+  record health{{"verdict", verdict}, {"survives", survives}, {"cluster_uuid", cluster_uuid}};
+  if (!server.empty()) health.push_back({"server", server});
   absl::StrAppend(&text, ",\"findings\":", json_text(listed), ",", json_text(health).substr(1));
   return text;
 }

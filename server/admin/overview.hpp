@@ -27,6 +27,7 @@ struct overview {
   std::vector<actors::health_finding> findings = {};  ///< problems, then notes
   std::uint64_t survives = 0;
   std::string cluster_uuid = {};
+  std::string server = {};  ///< the member that serves it to a page
 
   [[nodiscard]] std::string json() const;
 };

@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import unittest
@@ -131,8 +132,37 @@ class Monitoring(unittest.TestCase):
             if folder := os.environ.get("ATOMIX_SCREENSHOTS"):
                 browser.screenshot(f"{folder}/page-{width}.png")
         self.assertEqual(browser.complaints(), [])
-        cluster.kill("n1")
-        shows("summary", "No data from this server")
+
+    def test_the_page_tells_the_truth_in_an_outage(self):
+        cluster, browser = SecureCluster(self.addCleanup), Browser()
+        self.addCleanup(browser.close)
+
+        def shows(element, text):
+            wait_until(lambda: text in browser.text(element), text)
+
+        leader = cluster.leader()
+        own, other = (name for name in cluster.names if name != leader)
+        browser.open(f"http://127.0.0.1:{cluster.admin[own]}/")
+        shows("#verdict", "Healthy.")
+        self.assertIn(f"as {own} sees it", browser.text("h1"))
+
+        cluster.kill(leader)
+        wait_until(lambda: browser.script("return ['leader', 'unreachable'].every(role => document.querySelector(`[data-role=${role}]`))"),
+                   "another leader")
+        self.assertEqual(browser.text("[data-role=unreachable] [data-label=lag]"), "–")
+
+        cluster.kill(other)
+        shows("#verdict", "Not healthy. No leader answers")
+
+        cluster.kill(own, signal.SIGSTOP)
+        shows("#verdict", f"Unknown. No data from {own} (127.0.0.1:{cluster.admin[own]}): its answer is late")
+        self.assertIn("The tables are old", browser.text("#summary"))
+        cluster.kill(own, signal.SIGCONT)
+        shows("#verdict", "Not healthy.")
+
+        cluster.kill(own)
+        shows("#verdict", "it does not answer")
+        self.assertIn(", ".join(sorted((leader, other))) + ": atomix top --connect", browser.text("#findings"))
 
 
 if __name__ == "__main__":

@@ -168,8 +168,11 @@ AssertionResult drill::has_problem(
     const std::string& problem,
     const std::string& words) const {
   const actors::cluster_health health = context().health_of(servers, actors::stuck_after);
-  AssertionResult verdict =
-      contains(actors::verdict_sentences(health), "Not healthy. The cluster survives 0");
+  const bool lacks_leader = std::ranges::contains(
+      health.problems, actors::health_issue::no_leader, &actors::health_finding::issue);
+  AssertionResult verdict = contains(
+      actors::verdict_sentences(health),
+      lacks_leader ? "Not healthy. No leader answers" : "Not healthy. The cluster survives 0");
   if (!verdict) return verdict;
   std::string others;
   for (const actors::health_finding& f : health.problems) {
