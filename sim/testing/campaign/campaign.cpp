@@ -364,16 +364,14 @@ std::string campaign::write_pages(const std::string& directory, bool adds_whole_
   if (smallest_ && adds_whole_run) {
     sim::run_record whole = record_of(last_);
     const std::string small = std::filesystem::path{place.path_of(whole)}.filename() += "-small";
-    whole.command = command_of_seed(result_.seed);
+    whole.command = from_any_directory(command_of_seed(result_.seed));
     whole.repro_size = smallest_->what.size_text();
     whole.repro_report = absl::StrCat("../", small, "/timeline.html");
     if (const absl::Status written = sim::write_report(whole, place); !written.ok())
       return std::string(written.message());
     place.stamp = small;
   }
-  const sim::run_record record = record_of(smallest_ ? *smallest_ : last_);
-  const absl::Status written = sim::write_report(record, place);
-  return written.ok() ? place.path_of(record) + "/timeline.html" : std::string(written.message());
+  return write_report_of(record_of(smallest_ ? *smallest_ : last_), place);
 }
 
 // The report of a failure is named after its repro file, because two tests may fail with the same

@@ -2,6 +2,7 @@
 #include "sim/testing/campaign/failure_views.hpp"
 
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -84,6 +85,15 @@ sim::run_record record_of(const runner& runs, const failure& shown) {
   const auto own = std::ranges::find(record.findings, claim, &sim::reported_violation::check);
   if (own != record.findings.end()) std::rotate(record.findings.begin(), own, own + 1);
   return record;
+}
+
+std::string write_report_of(sim::run_record record, const sim::report_place& place) {
+  const std::string directory = place.path_of(record);
+  if (!record.repro.empty())
+    record.command = command_again("ATOMIX_REPLAY", path_from_start(directory + "/repro.json"));
+  record.command = from_any_directory(record.command);
+  const absl::Status written = sim::write_report(record, place);
+  return written.ok() ? directory + "/timeline.html" : std::string{written.message()};
 }
 
 std::string calls_until(sim::sim_time moment, const sim::run_record& record) {

@@ -3,6 +3,7 @@
 /// record.
 #pragma once
 
+#include "sim/report/store.hpp"
 #include "sim/testing/campaign/shrinking.hpp"
 #include "sim/world/record/record.hpp"
 
@@ -20,6 +21,10 @@ namespace atomix::testing {
 
 /// Repeats the run, in this process. A run that dies is recorded up to the step before.
 [[nodiscard]] sim::run_record record_of(const runner& runs, const failure& shown);
+
+/// Writes the report. If the record has a scenario file, its command replays the report's copy.
+/// Returns the path of the page, or else an error message.
+[[nodiscard]] std::string write_report_of(sim::run_record record, const sim::report_place& place);
 
 /// Returns the last calls that began until `moment`, with their answers, a line each.
 [[nodiscard]] std::string calls_until(sim::sim_time moment, const sim::run_record& record);

@@ -48,6 +48,10 @@ const std::string started_in = working_directory();
 
 using sim::shell_word;
 
+std::string enter_start() {
+  return "env -C " + shell_word(started_in);
+}
+
 /// The program and its arguments, as they were given.
 std::vector<std::string> command_line() {
   std::ostringstream all;
@@ -87,7 +91,7 @@ user_hints& hints() {
 
 std::string command_again(const std::string& variable, const std::string& value) {
   if (hints().command) return hints().command(variable, value);
-  std::string command = absl::StrCat("env -C ", shell_word(started_in));
+  std::string command = enter_start();
   // GoogleTest's sharding might skip this test.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)
     absl::StrAppend(&command, " -u GTEST_TOTAL_SHARDS");
@@ -113,6 +117,10 @@ std::string command_again(const std::string& variable, const std::string& value)
   if (absl::StrContains(test, "DISABLED_"))
     absl::StrAppend(&command, " --gtest_also_run_disabled_tests");
   return command;
+}
+
+std::string from_any_directory(const std::string& command) {
+  return hints().command && !command.empty() ? absl::StrCat(enter_start(), " ", command) : command;
 }
 
 std::string path_from_start(const std::string& path) {

@@ -22,13 +22,16 @@ namespace atomix::testing {
 [[nodiscard]] std::string command_again(
     const std::string& variable = {}, const std::string& value = {});
 
+/// Makes a result of `command_again` work from any directory, also if `hints` has given it.
+[[nodiscard]] std::string from_any_directory(const std::string& command);
+
 /// Returns `path` such that it is valid in the program's starting directory: absolute if the
 /// program has changed its directory since.
 [[nodiscard]] std::string path_from_start(const std::string& path);
 
 /// The advice that results give. The defaults are for tests.
 struct user_hints {
-  /// If set, `command_again` returns what this does.
+  /// If set, `command_again` returns what this does: a command for the starting directory.
   std::function<std::string(const std::string& variable, const std::string& value)> command;
   std::string to_see_more =
       "with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page";

@@ -194,14 +194,11 @@ void failure_groups::write_page(entry& one) const {
   const auto write = [&]() -> std::string {
     sim::run_record record = record_of(runs_, one.shown);
     record.repro = example.repro;
-    if (!example.repro_file.empty())
-      record.command = command_again("ATOMIX_REPLAY", path_from_start(example.repro_file));
     const sim::report_place place{
         limits_.report,
         file_name_of(runs_.about().programs.front()),
         absl::StrCat("seed-", example.seed, number == 1 ? "" : absl::StrCat("-", number))};
-    const absl::Status written = sim::write_report(record, place);
-    return written.ok() ? place.path_of(record) + "/timeline.html" : std::string{written.message()};
+    return write_report_of(std::move(record), place);
   };
   const auto end = run_in_child({write, where_.hang_limit, true});
   example.report = end.ok() ? end->answer.value_or("none: the run died while it was recorded")
