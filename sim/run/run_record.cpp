@@ -61,6 +61,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   checked_calls checked = traces.own.checked;
   traces.deployed.write(record, checked);
   add_own_calls(traces.own.calls, record);
+  mark_lost_write(record);
   if (report.scenario.has_cluster() || !record.calls.empty())
     record.statistics["history"] = checked.to_string();
   leave_out_calls(record, traces.until, "history.edn");

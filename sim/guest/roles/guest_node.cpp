@@ -16,6 +16,7 @@
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/guest/workloads/campaign_gaps.hpp"
 #include "sim/world/nodes/process_environment.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -214,8 +215,9 @@ class guest_node {
     if (stream == output::assertions) return assertions_.on_message(line);
     if (caller_ && stream == output::standard && line.starts_with('{')) {
       const absl::Status fits = caller_->on_answer(line);
-      const char* const survival =
-          role_.options.calls == "rw-register" ? survival_check : "acknowledged appends survive";
+      const char* const survival = role_.options.calls == "rw-register"
+                                       ? sim::write_survival_check
+                                       : sim::append_survival_check;
       if (!fits.ok())
         judge_.fail(absl::IsDataLoss(fits) ? survival : answer_check, std::string{fits.message()});
       return;

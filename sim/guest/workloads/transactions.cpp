@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workloads of transactions over several keys.
 #include "sim/guest/workloads/workload.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <absl/strings/substitute.h>
 
@@ -70,7 +71,7 @@ class step_calls final : public workload {
     for (const value& step : *result->items()) {
       const value& key = step.items()->at(1);
       for (const value& written : written_[key]) {
-        if (may_follow(step.items()->back(), written)) continue;
+        if (!sim::has_lost(step.items()->back(), written)) continue;
         return absl::DataLossError(
             absl::Substitute(
                 has_lists_
@@ -84,11 +85,6 @@ class step_calls final : public workload {
   }
 
  private:
-  // Weak levels may order the writes of a register in any way, so each of them may be the last.
-  [[nodiscard]] bool may_follow(const value& read, const value& written) const {
-    return !read.is_nil() && (!has_lists_ || std::ranges::contains(*read.items(), written));
-  }
-
   bool has_lists_;
   std::size_t writes_ = 0;
   std::size_t used_ = keys();

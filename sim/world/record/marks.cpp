@@ -39,6 +39,20 @@ void mark_anomaly(
     blamed.proof = numbers[named[1].number];
 }
 
+bool is_acknowledged_transaction(const call_bar& call) {
+  return call.is_ok() && call.op.f == "txn" && call.op.result.items() != nullptr;
+}
+
+// A step is a list of the operation, the key and the value.
+bool writes_what_is_lost(const call_bar& call, const checker::value& read_step) {
+  const std::vector<checker::value>& read = *read_step.items();
+  return is_acknowledged_transaction(call)
+         && std::ranges::any_of(*call.op.result.items(), [&read](const checker::value& step) {
+              const std::vector<checker::value>& parts = *step.items();
+              return parts[0] != read[0] && parts[1] == read[1] && has_lost(read[2], parts[2]);
+            });
+}
+
 }  // namespace
 
 // A call has one mark, and a cycle shows the most.
@@ -49,6 +63,33 @@ void mark_anomalies(
   for (const bool cycles : {true, false}) {
     for (const checker::anomaly& found : all)
       if (found.calls.front().edge.empty() != cycles) mark_anomaly(found, numbers, calls);
+  }
+}
+
+bool has_lost(const checker::value& read, const checker::value& written) {
+  return read.is_nil()
+         || (read.items() != nullptr && !std::ranges::contains(*read.items(), written));
+}
+
+void mark_lost_write(run_record& record) {
+  if (record.findings.empty()) return;
+  const reported_violation& found = record.findings.front();
+  if (found.check != write_survival_check && found.check != append_survival_check) return;
+  // The violation has ended the run, so the read is the node's last answer.
+  const auto last = std::ranges::find_last_if(record.calls, [&found](const call_bar& each) {
+    return each.caller == found.where && is_acknowledged_transaction(each);
+  });
+  if (last.empty()) return;
+  call_bar& read = last.front();
+  for (const checker::value& step : *read.op.result.items()) {
+    const auto write = std::ranges::find_if(record.calls, [&](const call_bar& each) {
+      return each.object() == read.object() && writes_what_is_lost(each, step);
+    });
+    if (write == record.calls.end()) continue;
+    read.impossible = true;
+    read.why = found.sentence.substr(0, found.sentence.find('\n'));
+    read.proof = static_cast<std::size_t>(write - record.calls.begin());
+    return;
   }
 }
 

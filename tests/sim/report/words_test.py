@@ -22,7 +22,7 @@ def known(table):
 def checks():
     sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("service/workload/*.hpp"),
                                        *SIM.glob("service/operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
-                                       SIM / "run/calls/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"),
+                                       SIM / "run/calls/workload_verdict.hpp", SIM / "world/record/marks.hpp", *SIM.glob("world/nodes/*.hpp"),
                                        *SIM.glob("guest/roles/**/*.hpp"), *SIM.glob("service/run/*.hpp"),
                                        SIM / "service/resources/specified_machine.hpp", *SIM.glob("service/resources/queue/*.hpp"))
                # The checker names anomalies, and etcd's clients name HTTP headers.

@@ -23,7 +23,6 @@ inline constexpr const char* answer_check = "guests answer their calls";
 inline constexpr const char* crash_check = "guests do not crash";
 inline constexpr const char* never_check = "output that must never come";
 inline constexpr const char* recovery_check = "guests recover";
-inline constexpr const char* survival_check = "acknowledged writes survive";
 inline constexpr const char* claim_of_checks = "the check passes";
 
 /// How a process has failed.

@@ -3,6 +3,7 @@
 
 #include "sim/guest/roles/start/first_starts.hpp"
 #include "sim/guest/roles/start/node_setup.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -88,7 +89,7 @@ void progress_watch::check_recovery(sim::sim_time calm) {
         recovery_check, absl::StrCat(start, what, ".", health_.last_failure()), what);
   }
   if (of_.calls && !of_.calls->lack().empty())
-    return judge_.fail(survival_check, absl::StrCat(start, of_.calls->lack(), "."));
+    return judge_.fail(sim::write_survival_check, absl::StrCat(start, of_.calls->lack(), "."));
   const char* const what = of_.log.is_ready() || history_.has_timed_out_after_faults
                                ? "has not answered its last calls with ok"
                                : "is not ready";
