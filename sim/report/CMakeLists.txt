@@ -10,9 +10,14 @@ set(scripts
     draw_messages.js
     overview.js
     load.js
+    selection.js
     panel.js
+    trace.js
     search.js
     pointer.js
+    panes.js
+    address.js
+    summary.js
     timeline.js)
 list(TRANSFORM scripts PREPEND page/ OUTPUT_VARIABLE script_files)
 list(JOIN scripts "," script_names)

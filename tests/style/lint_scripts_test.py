@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "dev"))
 from scratch_project import ROOT, scratch_project  # noqa: E402
 
 UNLINTED = "tests/style/unlinted_scripts.txt"
-UNLINTED_COUNT_MAX = 94  # never rises
+UNLINTED_COUNT_MAX = 74  # never rises
 COPIES = ("tools/dev/lint_scripts", "tools/dev/project_files.py", ".flake8", ".eslintrc.json")
 BAD_PYTHON, BAD_SHELL, BAD_JAVASCRIPT = "import os\n", "# shellcheck shell=sh\nrm $1\n", "nowhere();\n"
 
@@ -54,6 +54,10 @@ class LintScripts(unittest.TestCase):
     def test_bad_javascript_fails(self):
         self.assert_each_fails({"tests/a.js": BAD_JAVASCRIPT, "tools/a.mjs": BAD_JAVASCRIPT,
                                 ".ci/a": "#!/usr/bin/env node\n" + BAD_JAVASCRIPT}, "no-undef")
+
+    def test_the_scripts_of_the_page_share_one_scope(self):
+        files = {"sim/report/page/a.js": "function a() {}\n", "sim/report/page/b.js": "a();\n" + BAD_JAVASCRIPT}
+        self.assertRegex(self.lint(files)[1], r"\Asim/report/page/b.js:2: 'nowhere' is not defined.*\n1 findings\n")
 
     def test_a_line_has_at_most_140_characters(self):
         self.assert_each_fails({"tools/a.py": f"print('{'x' * 132}')\n", "tools/a.js": f"alert('{'x' * 131}');\n"}, "(E501|max-len)")

@@ -28,6 +28,7 @@ function showDuration(ns) {
   return +(ns / 1e9).toPrecision(4) + ' s';
 }
 
+const firstLine = (text) => text.split('\n')[0];
 const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 const showCount = (n) => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 

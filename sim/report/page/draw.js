@@ -49,16 +49,24 @@ function drawPicture() {
   drawMessages();
   drawReplicas();
   drawCalls();
-  markFound();
+  markSelectedMessage();
   markDropped();
-  record.impossible.forEach(drawContradiction);
   record.findings.forEach(drawFinding);
+  record.impossible.forEach(drawContradiction);
   if (place.clocks) drawClocks();
   drawCursor();
   labelArrows();
   pen.restore();
   drawNames();
-  drawExplanations();
+  // A copy of the axis and the faults stays in sight while the lanes scroll.
+  fitCanvas($('ruler'), view.width, place.top).drawImage(canvas, 0, 0, view.width, view.height);
+  scrollToLane();
+}
+
+function scrollToLane() {
+  const lane = place.lanes[view.laneToShow];
+  view.laneToShow = -1;
+  if (lane) $('stage').scrollTop = clamp($('stage').scrollTop, lane.y + lane.height - $('stage').clientHeight, lane.y - place.top);
 }
 
 function drawGrid() {
@@ -162,9 +170,10 @@ function drawFaultLabel(f, x, width, colour) {
   pen.font = BOLD;
   pen.fillStyle = ink['fault-ink'];
   const named = faultText(record, f);
-  const text = ['fault ' + named, named, faultEffect(record, f)].find((t) => pen.measureText(t).width <= width - 8) || fitText(named, width - 6);
+  const text = ['fault ' + named, named, faultEffect(record, f)].find((t) => pen.measureText(t).width <= width - 8) ||
+    fitText(named, width - 6);
   putText(text, Math.max(x, GUTTER) + 5, y + FAULT_ROW / 2);
-  targets.push({x0: x, x1: x + width, y0: y, y1: y + FAULT_ROW, thing: {fault: f}});
+  targets.push({x0: x, x1: x + width, y0: y, y1: y + FAULT_ROW, thing: {kind: 'fault', i: f.i}});
 }
 
 function drawClocks() {
@@ -248,12 +257,10 @@ function drawNames() {
   };
   if (place.top > AXIS) put('faults', place.faults + FAULT_ROW / 2, UI, ink.soft);
   record.lanes.forEach((l, i) => {
-    const {y} = place.lanes[i];
+    const {y, calls} = place.lanes[i];
     line(0, y - 0.5, view.width, y - 0.5, ink.line);
-    put(l.name, y + REPLICA.bar + REPLICA.barHeight / 2, '600 13' + UI.slice(2), ink.ink);
-    if (hasBar(l) && view.show.disk) put('disk', y + REPLICA.disk + REPLICA.diskHeight / 2 + 1, '10' + UI.slice(2), ink.soft);
-    if (hasBar(l) && l.hasCalls) put('calls', place.lanes[i].calls + CALL.height / 2, '10' + UI.slice(2), ink.soft);
-    if (!hasBar(l) && !record.isOfHistory) put('calls', y + REPLICA.bar + REPLICA.barHeight / 2 + 16, '10' + UI.slice(2), ink.soft);
+    put(l.name, y + REPLICA.bar + REPLICA.barHeight / 2, '600 13' + UI.slice(2), view.nodes.has(i) ? ink.cursor : ink.ink);
+    if (l.hasCalls && !record.isOfHistory) put('calls', Math.max(calls, y + REPLICA.disk) + CALL.height / 2, '10' + UI.slice(2), ink.soft);
   });
   line(0, place.bottom - 0.5, view.width, place.bottom - 0.5, ink.line);
   if (place.clocks) {

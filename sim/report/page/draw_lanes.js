@@ -70,7 +70,7 @@ function drawRole(s, x, width, top) {
     pen.fillStyle = ink[look + '-ink'] || ink.ink;
     putText(text, visible + 5, top + REPLICA.barHeight / 2 + 0.5);
   }
-  targets.push({x0: x, x1: x + width, y0: top, y1: top + REPLICA.barHeight, thing: {role: s}});
+  targets.push({x0: x, x1: x + width, y0: top, y1: top + REPLICA.barHeight, thing: {kind: 'role', i: s.i}});
 }
 
 function drawDisk() {
@@ -90,7 +90,7 @@ function drawDisk() {
     const height = d.what === 'sync' ? REPLICA.diskHeight : REPLICA.diskHeight / 2;
     pen.fillStyle = ink['disk-' + d.what];
     pen.fillRect(x0, top + REPLICA.diskHeight - height, Math.max(1, x1 - x0), height);
-    targets.push({x0, x1: Math.max(x1, x0 + 3), y0: top - 2, y1: top + 10, thing: {disk: d}});
+    targets.push({x0, x1: Math.max(x1, x0 + 3), y0: top - 2, y1: top + 10, thing: {kind: 'disk', i: d.i}});
   });
   bad.forEach(([d, x0, x1, top]) => drawDiskTrouble(d, x0, x1, top));
 }
@@ -106,7 +106,7 @@ function drawDiskTrouble(d, x0, x1, top) {
   pen.fillRect(x0 + 6, top - 3, width, 13);
   pen.fillStyle = ink.bad;
   putText(text, x0 + 9, top + 4);
-  targets.push({x0: x0 - 4, x1: Math.max(x1, x0 + 6 + width), y0: top - 4, y1: top + 11, thing: {disk: d}});
+  targets.push({x0: x0 - 4, x1: Math.max(x1, x0 + 6 + width), y0: top - 4, y1: top + 11, thing: {kind: 'disk', i: d.i}});
 }
 
 function cross(x, y, size, colour) {
@@ -137,7 +137,7 @@ function drawCalls() {
   record.callsIndex.each(view.from, view.to, (i) => {
     const c = record.calls[i];
     if (c.ret === Infinity && c.next < view.from) return;
-    if (c.impossible || c.label !== '' || c === view.selected) late.push(c);
+    if (c.impossible || c.label !== '' || isSelected('call', c.i)) late.push(c);
     else drawCall(c);
   });
   late.forEach(drawCall);
@@ -146,6 +146,7 @@ function drawCalls() {
 // From what was complete to what contradicts it.
 function drawContradiction(c) {
   if (c.edge !== '' && c.proof) return drawDependency(c);
+  if (c === record.blamed[0] && c.call <= view.to && c.ret >= view.from) labelCall(callBox(c), 'impossible: ' + callText(c));
   if (!c.after || c.after.ret < view.from || c.after.call > view.to) return;
   const [a, b] = [callBox(c.after), callBox(c)];
   // The arrow runs below the rows of calls, where it crosses no text.
@@ -162,12 +163,15 @@ function drawContradiction(c) {
   pen.stroke();
   pen.setLineDash([]);
   arrowHead(x1, tip, way * Math.PI / 2);
+  labelCall(a, 'came first: ' + (c.after.order === null ? '' : '#' + c.after.order + ' ') + callText(c.after));
+}
+
+// Names a call of the evidence, however narrow its bar is. The label stands above the bar.
+function labelCall(box, text) {
   pen.font = '600 10' + UI.slice(2);
-  const number = c.after.order === null ? '' : '#' + c.after.order + ' ';
-  const text = 'came first: ' + number + (c.proof ? c.after.resource + ' ' : '') + callText(c.after);
-  const width = pen.measureText(text).width + 6;
-  const spot = freeSpot([[a.x - width - 6, a.y + CALL.height / 2], [a.x - width, below + 8], [x0, below + 9]], width);
-  if (spot) drawTag(text, spot[0] + width / 2, spot[1], ink['bad-soft'], ink.bad);
+  const short = fitText(text, 300);
+  const half = pen.measureText(short).width / 2 + 3;
+  drawTag(short, clamp(box.x + box.width / 2, GUTTER + half, view.width - half), box.y - 10, ink.bad, ink.card);
 }
 
 // An arrow of a cycle. It bends to its left, so that the arrow back keeps clear of it.
@@ -207,18 +211,13 @@ function drawFinding(f) {
   pen.strokeStyle = ink.bad;
   pen.lineWidth = 2.5;
   pen.strokeRect(x - 7, lane.y + 2, 14, lane.height - 4);
-  cross(x, lane.y + Math.min(lane.height - 9, REPLICA.disk + 6), 5, ink.bad);
-}
-
-// Where the sentence about a finding points.
-function findingBox(f) {
-  const lane = place.lanes[f.lane] || {y: place.top, height: CALL.height};
-  return {x: xOf(f.at) - 2, width: 4, y: lane.y + REPLICA.bar};
+  cross(x, lane.y + REPLICA.bar + REPLICA.barHeight / 2, 5, ink.bad);
+  targets.push({x0: x - 7, x1: x + 7, y0: lane.y, y1: lane.y + REPLICA.disk, thing: {kind: 'finding', i: f.i}});
 }
 
 function drawCall(c) {
   const {x, y, width} = callBox(c);
-  const unmatched = view.matches && view.words.length > 0 && !view.matches.calls[c.i];
+  const unmatched = view.matchingCalls !== null && !view.matchingCalls.has(c);
   pen.globalAlpha = unmatched ? 0.3 : 1;
   pen.fillStyle = callFill(c, x, width);
   pen.fillRect(x, y, width, CALL.height);
@@ -228,7 +227,7 @@ function drawCall(c) {
   if (width > 5 || c.impossible) outline(x, y, width, c.outcome !== 'open');
   else fillThin(c, x, y, width);
   pen.setLineDash([]);
-  if (c === view.selected || view.words.length > 0 && !unmatched && view.matches) {
+  if (isSelected('call', c.i) || view.matchingCalls?.has(c)) {
     pen.strokeStyle = ink.cursor;
     pen.lineWidth = 1.5;
     pen.strokeRect(x - 2, y - 2, width + 4, CALL.height + 4);
@@ -237,7 +236,7 @@ function drawCall(c) {
   if (c.label !== '') drawTag(c.label, x > GUTTER + 26 ? x - 13 : x + width + 28, y + CALL.height / 2, ink.bad, ink.card);
   if (c.impossible) cross(x + width + 8, y + CALL.height / 2, 4.5, ink.bad);
   pen.globalAlpha = 1;
-  targets.push({x0: x, x1: x + Math.max(4, width), y0: y, y1: y + CALL.height, thing: {call: c}});
+  targets.push({x0: x, x1: x + Math.max(4, width), y0: y, y1: y + CALL.height, thing: {kind: 'call', i: c.i}});
 }
 
 function fillThin(c, x, y, width) {
@@ -290,68 +289,3 @@ function drawCallText(c, x, y, width) {
   const text = pen.measureText(full).width <= right - left ? full : fitText(short, right - left);
   putText(text, left, y + CALL.height / 2 + 0.5);
 }
-
-// The sentence beside what is impossible is text of the page, not of the picture: it can be read
-// aloud, found and copied.
-const NOTES_MAX = 3;
-const NOTE_CALL_MAX = 60; // characters; a transaction would make its note higher than the stage
-
-// One note for each call that nothing explains; for a finding if no call tells of it already.
-function notesOf() {
-  const calls = record.impossibleKinds.map(([c, ...others]) => ({
-    id: 'call ' + c.i, from: c.call, to: Math.min(c.ret, record.duration), box: () => callBox(c),
-    // The note leaves room for the later rows of calls, and for the label of the arrow below them.
-    height: () => (view.rows[c.lane] - c.row + 1) * (CALL.height + CALL.gap),
-    title: 'Impossible: ' + laneName(record, c.lane) + ' ' + c.resource + ' ' + clipped(callText(c), NOTE_CALL_MAX),
-    // The summary at the top has the long sentence of the first call.
-    text: (c === record.blamed[0] && plainSentence(record, c) || c.why) + (others.length > 0 ? ' Likewise: ' + others.map((o) => o.resource + ' ' + clipped(callText(o), NOTE_CALL_MAX)).join(', ') : ''),
-  }));
-  const told = (f) => f.check.startsWith('consistency') || record.isOfHistory || record.impossible.some((c) => (c.lane === f.lane || f.lane < 0) && f.at >= c.call && f.at <= c.ret);
-  const findings = record.findings.filter((f, i) => !told(f) && (i === 0 || f.lane !== record.findings[i - 1].lane));
-  return calls.concat(findings.map((f) => ({
-    id: 'finding ' + f.at + f.where, from: f.at, to: f.at, box: () => findingBox(f), height: () => REPLICA.barHeight,
-    title: (f.where ? f.where + ': ' : '') + f.check, text: ((checkWords(f.check)[0] || '') + ' ' + (checkWords(f.check).length > 0 ? capital(f.sentence) : f.sentence)).trim(),
-  })));
-}
-
-function drawExplanations() {
-  const box = $('explanations');
-  const shown = notes.filter((n) => n.from <= view.to && n.to >= view.from && !view.dismissed.has(n.id)).slice(0, NOTES_MAX);
-  const known = new Map([...box.children].map((child) => [child.dataset.note, child]));
-  for (const [id, child] of known) if (!shown.some((n) => n.id === id)) child.remove();
-  const taken = [];
-  for (const n of shown) {
-    const note = known.get(n.id) || box.appendChild(explanation(n));
-    const {x, y, width} = n.box();
-    const below = y + n.height() + 10;
-    const fits = below + note.offsetHeight < view.height;
-    const left = clamp(x + width / 2 - 40, GUTTER + 6, Math.max(GUTTER + 6, view.width - note.offsetWidth - 8));
-    note.style.left = left + 'px';
-    let top = fits ? below : Math.max(4, y - note.offsetHeight - 10);
-    for (const t of taken) if (left < t.right && t.left < left + note.offsetWidth && top < t.bottom && t.top < top + note.offsetHeight) top = t.bottom + 8;
-    taken.push({left, right: left + note.offsetWidth, top, bottom: top + note.offsetHeight});
-    note.style.top = top + 'px';
-    note.style.setProperty('--arrow', clamp(x + width / 2 - left, 12, note.offsetWidth - 12) + 'px');
-    note.classList.toggle('above', !fits);
-    if (!view.bringNote || n !== shown[0]) continue;
-    // The call and its note, or only the note if the stage is too low for both.
-    bringIntoSight(Math.min(y, note.offsetTop), Math.max(y + n.height(), note.offsetTop + note.offsetHeight));
-    bringIntoSight(note.offsetTop, note.offsetTop + note.offsetHeight);
-  }
-  view.bringNote = false;
-}
-
-function bringIntoSight(top, bottom) {
-  const stage = $('stage');
-  if (top < stage.scrollTop || bottom > stage.scrollTop + stage.clientHeight) stage.scrollTop = (top + bottom - stage.clientHeight) / 2;
-}
-
-function explanation(n) {
-  const close = element('button', {type: 'button', 'aria-label': 'Hide this explanation'}, '×');
-  close.addEventListener('click', () => {
-    view.dismissed.add(n.id);
-    changed();
-  });
-  return element('div', {class: 'explanation', 'data-note': n.id, role: 'note'}, close, element('strong', {}, n.title), element('p', {}, n.text));
-}
-const notes = notesOf();

@@ -19,7 +19,7 @@ function drawMessages() {
   });
   drawnArrows = [];
   const few = seen.length <= ARROWS_MAX;
-  $('detail').dataset.hint = '';
+  $('density').textContent = few ? '' : plural(seen.length, 'message', 'messages') + ' in view: zoom in for arrows';
   if (!few) drawCounts(seen);
   const room = (view.width - GUTTER) / 4;
   const arrows = few ? seen : troubled.length <= room ? troubled : [];
@@ -67,9 +67,8 @@ function drawFate(fate, count) {
   pen.globalAlpha = 1;
 }
 
-// The one that a search has led to.
-function markFound() {
-  const found = drawnArrows.find(([i]) => i === view.message);
+function markSelectedMessage() {
+  const found = drawnArrows.find(([i]) => isSelected('message', i));
   if (found) line(...found.slice(1), ink.cursor, 3);
 }
 
@@ -94,8 +93,9 @@ function drawEnd(fate, [, x0, y0, x1, y1]) {
     else pen.rect(x1 - 3, y1 - 3, 6, 6);
     pen.stroke();
   } else {
-    arrowHead(x1, y1, Math.atan2(y1 - y0, x1 - x0));
-    if (fate === 4) arrowHead(x1 - Math.cos(Math.atan2(y1 - y0, x1 - x0)) * 6, y1 - Math.sin(Math.atan2(y1 - y0, x1 - x0)) * 6, Math.atan2(y1 - y0, x1 - x0));
+    const angle = Math.atan2(y1 - y0, x1 - x0);
+    arrowHead(x1, y1, angle);
+    if (fate === 4) arrowHead(x1 - Math.cos(angle) * 6, y1 - Math.sin(angle) * 6, angle);
   }
 }
 
@@ -158,8 +158,6 @@ function drawCounts(seen) {
       });
     }
   });
-  const text = plural(seen.length, 'message', 'messages') + ' in view, counted per lane; zoom in for arrows';
-  $('detail').dataset.hint = text;
 }
 
 function arrowNear(x, y) {

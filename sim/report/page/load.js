@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Latency and rate over the whole run, on the bands of its faults.
 
-const LOAD = {height: 84, left: 58, top: 5, bottom: 14};
+const LOAD = {height: 116, left: 58, top: 5, bottom: 14};
 
 // Draws the frame of a plot. Returns the pen, and the x of a moment.
 function beginPlot(id, ticks) {
@@ -56,7 +56,8 @@ function drawLatency() {
   for (let power = low; power <= high; power += Math.ceil((high - low) / 4)) ticks.push([share(power), showDuration(10 ** power)]);
   const plot = beginPlot('latency', ticks);
   [[2, ink.soft, [1, 2]], [1, ink['clock-1'], [4, 2]], [0, ink['clock-2'], []]].forEach(([which, colour, dashes]) =>
-    drawSeries(plot, colour, dashes, (slice) => (slice.latencies.length === 0 ? null : share(Math.log10(Math.max(slice.latencies[which], 1e3))))));
+    drawSeries(plot, colour, dashes, (slice) =>
+      (slice.latencies.length === 0 ? null : share(Math.log10(Math.max(slice.latencies[which], 1e3))))));
 }
 
 function drawRate() {
@@ -64,7 +65,8 @@ function drawRate() {
   const most = tickStep(Math.max(1, ...record.load.flatMap((slice) => slice.ended.map(perSecond))));
   const plot = beginPlot('rate', [0, 0.5, 1].map((share) => [share, showCount(share * most)]));
   [[1, ink['fail-edge'], [1, 2]], [2, ink['info-edge'], [4, 2]], [0, ink['ok-edge'], []]].forEach(([outcome, colour, dashes]) =>
-    drawSeries(plot, colour, dashes, (slice) => (outcome > 0 && slice.ended[outcome] === 0 ? null : perSecond(slice.ended[outcome]) / most)));
+    drawSeries(plot, colour, dashes, (slice) =>
+      (outcome > 0 && slice.ended[outcome] === 0 ? null : perSecond(slice.ended[outcome]) / most)));
 }
 
 function startLoad() {
@@ -72,7 +74,6 @@ function startLoad() {
     $('load').remove();
     return;
   }
-  watchers.push(drawLatency, drawRate);
   for (const plot of [$('latency'), $('rate')]) {
     plot.addEventListener('click', (event) =>
       moveCursor((event.offsetX - LOAD.left) / (plot.clientWidth - LOAD.left - 4) * record.duration, true));

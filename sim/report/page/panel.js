@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What was the case at the moment of the cursor: state and logs, the story, the order of calls, the trace.
+// What was the case at the moment of the cursor: state and logs, the story, the order of calls.
 
 const ENTRY_ROWS = 9;
 const ROLE_SHORT = {leader: 'leader', candidate: 'cand.', 'pre-candidate': 'pre-c.', follower: 'follow', down: 'down', paused: 'paused'};
@@ -13,9 +13,6 @@ function drawPanel() {
   $('cursor-time').textContent = showTime(view.cursor);
   if (record.hasCluster) drawState();
   if (record.lanesNode.length > 0) drawNodes();
-  markStory();
-  if (!$('order').hidden) drawOrder();
-  if (!record.isOfHistory) drawTrace();
 }
 
 function drawState() {
@@ -87,10 +84,10 @@ function fillStory() {
 }
 
 let markedStory = -1;
-function markStory() {
+function markStory(isNew) {
   const now = lowerBound(record.story.length, (k) => record.story[k].at, view.cursor + 1) - 1;
   const list = $('story');
-  if (now === markedStory || now >= list.children.length) return;
+  if (now === markedStory && !isNew || now >= list.children.length) return;
   if (markedStory >= 0) list.children[markedStory].classList.remove('now');
   markedStory = now;
   if (now < 0) return;
@@ -122,8 +119,7 @@ function drawOrder() {
     if (near.length === 0 || c.call >= near[0].call && (after >= 0 || upTo === placed.length || near[near.length - 1].ret >= c.call))
       rows.splice(after < 0 ? rows.length : after, 0, orderRow(c, true));
   }
-  const lead = element('p', {}, 'Each answer is explained if the calls happen one at a time, in this order:');
-  $('order').replaceChildren(lead, rows.length > 0 ? element('table', {}, element('tbody', {}, ...rows))
+  $('order-rows').replaceChildren(rows.length > 0 ? element('table', {}, element('tbody', {}, ...rows))
     : element('p', {}, 'No order was recorded for these calls.'));
   const bad = $('order').querySelector('.impossible') || $('order').querySelector('.ahead');
   if (bad) $('order').scrollTop = bad.offsetTop + bad.offsetHeight + 30 - $('order').clientHeight;
@@ -131,51 +127,8 @@ function drawOrder() {
 
 function orderRow(c, reached) {
   const when = showTime(c.call, 3) + ' – ' + (c.ret < Infinity ? showTime(c.ret, 3) : 'never');
-  return element('tr', {class: c.impossible ? 'impossible' : reached ? '' : 'ahead', 'data-call': c.i, title: when},
+  return element('tr', {class: c.impossible ? 'impossible' : reached ? '' : 'ahead', 'data-kind': 'call', 'data-i': c.i, title: when},
     element('th', {scope: 'row'}, c.label !== '' ? c.label : c.impossible ? 'fits nowhere' : '#' + c.order),
     element('td', {}, laneName(record, c.lane)),
     element('td', {}, callText(c), c.impossible ? element('em', {}, c.why) : null));
-}
-
-function openTab(name) {
-  for (const tab of ['story', 'order']) {
-    $(tab).hidden = tab !== name;
-    $('tab-' + tab).setAttribute('aria-selected', String(tab === name));
-  }
-  $('resource').hidden = name !== 'order';
-  changed();
-}
-
-// --- Trace -------------------------------------------------------------------------------------
-
-const TRACE_BEFORE = 60;
-const TRACE_AFTER = 30;
-let shownTrace = '';
-
-function drawTrace() {
-  const wanted = view.matches && view.words.length > 0 ? view.matches.lines : null;
-  const length = wanted ? wanted.length : record.log.length;
-  const lineAt = (k) => (wanted ? wanted[k] : k);
-  const now = lowerBound(length, (k) => record.log[lineAt(k)].at, view.cursor + 1);
-  // Of lines of one moment the one that was chosen, else the last.
-  const isMarked = (k) => (view.line < 0 ? k === now - 1 : lineAt(k) === view.line);
-  const [first, last] = [Math.max(0, now - TRACE_BEFORE), Math.min(length, now + TRACE_AFTER)];
-  const key = [first, last, now, view.line, view.words.join(' '), length].join('|');
-  if (key === shownTrace) return;
-  shownTrace = key;
-  $('trace-note').textContent = wanted ? plural(length, 'line matches', 'lines match') : plural(length, 'line', 'lines');
-  if (record.leftOut.some((what) => what.endsWith('trace'))) $('trace-note').textContent += ', the last ones';
-  const rows = [];
-  for (let k = first; k < last; ++k) {
-    const l = record.log[lineAt(k)];
-    const text = record.texts[l.words];
-    const kind = record.texts[l.kind];
-    rows.push(element('button', {type: 'button', 'data-at': l.at, 'data-line': lineAt(k), class: (k < now ? 'past' : 'ahead') + (isMarked(k) ? ' now' : ''), title: text},
-      element('time', {}, showTime(l.at).slice(0, -2)), element('b', {}, laneName(record, l.lane)), element('i', {}, kind),
-      element('span', {}, text)));
-  }
-  if (rows.length === 0) rows.push(element('p', {class: 'none'}, wanted ? 'No line of the trace matches.' : 'The trace is empty.'));
-  $('trace').replaceChildren(...rows);
-  const mark = $('trace').querySelector('.now');
-  $('trace').scrollTop = mark ? mark.offsetTop - $('trace').clientHeight * 0.45 : 0;
 }

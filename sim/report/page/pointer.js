@@ -1,46 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pointer on the picture: drag, wheel, click, and what lies under it.
 
+const TIP_MAX = 200;  // characters of a line; the selection has the rest
 let drag = null;
 
-function thingAt(x, y) {
+// The ruler covers the lanes that are scrolled away.
+const beneathRuler = (y) => (y - $('stage').scrollTop < place.top ? y - $('stage').scrollTop : y);
+
+function thingAt(x, pointerY) {
   if (x < GUTTER) return null;
+  const y = beneathRuler(pointerY);
   for (let i = targets.length - 1; i >= 0; --i) {
     const t = targets[i];
     if (x >= t.x0 - 1 && x <= t.x1 + 1 && y >= t.y0 && y <= t.y1) return t.thing;
   }
   const arrow = arrowNear(x, y);
-  return arrow ? {message: arrow[0]} : null;
-}
-
-function wordsFor(thing) {
-  if (thing.call) {
-    const c = thing.call;
-    const took = c.ret < Infinity ? 'took ' + showDuration(c.ret - c.call) : 'still open';
-    return [c.resource + ' ' + callText(c), laneName(record, c.lane) + ', process ' + c.process + ', called at ' + showTime(c.call) + ', ' + took + '. ' +
-      OUTCOME_WORDS[c.outcome] + (c.order !== null ? '; place #' + c.order + ' in the order of ' + c.resource : '') + '.' +
-      (c.impossible ? ' Impossible: ' + c.why : c.why ? ' ' + c.why : '')];
-  }
-  if (thing.role) {
-    const r = thing.role;
-    const what = record.lanes[r.lane].node ? nodeText(r) : r.role + (r.role === 'down' ? '' : ', term ' + r.term);
-    return [laneName(record, r.lane) + ': ' + what, showTime(r.from) + ' to ' + showTime(r.to)];
-  }
-  if (thing.disk) {
-    const d = thing.disk;
-    return [diskTitle(record, d), (d.label ? d.label + ', ' : '') + showTime(d.from) +
-      (d.to > d.from ? ', ' + showDuration(d.to - d.from) : '')];
-  }
-  if (thing.fault) {
-    const f = thing.fault;
-    return ['Fault ' + faultText(record, f), faultWords(record, f.kind).replace(/.$/, '$&. ') +
-      showTime(f.from) + ' to ' + showTime(f.to)];
-  }
-  const m = record.messages;
-  const i = thing.message;
-  return [laneName(record, m.from[i]) + ' → ' + laneName(record, m.to[i]) + ': ' + record.texts[m.label[i]],
-    'sent ' + showTime(m.sent[i]) + ', ' + FATE_WORDS[FATES[m.fate[i]]] +
-    (isDropped(m.fate[i]) ? '' : ' after ' + showDuration(m.arrived[i] - m.sent[i]))];
+  return arrow ? {kind: 'message', i: arrow[0]} : null;
 }
 
 function showTip(thing, x, y) {
@@ -48,8 +23,8 @@ function showTip(thing, x, y) {
   tip.hidden = thing === null;
   canvas.style.cursor = drag ? 'grabbing' : thing ? 'pointer' : 'crosshair';
   if (thing === null) return;
-  const [title, words] = wordsFor(thing);
-  tip.replaceChildren(element('strong', {}, title), element('span', {}, words));
+  const {title, lines} = describe(thing);
+  tip.replaceChildren(element('strong', {}, clipped(title, TIP_MAX)), ...lines.map((text) => element('span', {}, clipped(text, TIP_MAX))));
   tip.style.left = clamp(x + 14, 4, view.width - tip.offsetWidth - 4) + 'px';
   const below = y + 18 - $('stage').scrollTop + tip.offsetHeight < $('stage').clientHeight;
   tip.style.top = (below ? y + 18 : y - tip.offsetHeight - 10) + 'px';
@@ -99,9 +74,14 @@ function bindPointer() {
 }
 
 function clickPicture(x, y) {
-  if (x < GUTTER) return;
-  const thing = thingAt(x, y);
-  view.selected = thing && thing.call ? thing.call : null;
-  $('detail').textContent = thing ? wordsFor(thing).join(' · ') : '';
+  if (x < GUTTER) return clickName(beneathRuler(y));
+  select(thingAt(x, y));
   moveCursor(timeOf(x));
+}
+
+function clickName(y) {
+  const lane = place.lanes.findIndex((l) => y >= l.y && y < l.y + l.height);
+  if (lane < 0 || record.isOfHistory) return;
+  toggleNode(lane);
+  openTab('trace');
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The record of the run as the page uses it. Rows are written by record_json.cpp.
+/* global FAULT_WORDS */
 
 function readRecord(text) {
   const raw = JSON.parse(text);
@@ -12,7 +13,7 @@ function readRecord(text) {
     load: raw.load.map((row) => ({ended: row.slice(0, 3), latencies: row.slice(3)})),
     // The picture takes the place of the checker's drawing in text.
     findings: raw.findings.map(([check, sentence, where, at]) =>
-      ({check, sentence: check.startsWith('linearizability of ') ? sentence.split('\n')[0] : sentence, where, at})),
+      ({check, sentence: check.startsWith('linearizability of ') ? firstLine(sentence) : sentence, where, at})),
     lanes: raw.lanes.map(([name, replica, node], i) => ({name, replica: replica === 1, node: node === 1, i})),
     roles: raw.roles.map(([lane, from, to, role, term, tags]) => ({lane, from, to, role: t[role], term, tags: t[tags]})),
     disk: raw.disk.map(([lane, from, to, what, label]) => ({lane, from, to, what: t[what], label: t[label]})),
@@ -22,7 +23,8 @@ function readRecord(text) {
     log: raw.log.map(([lane, at, kind, words]) => ({lane, at, kind, words})),
     entries: raw.entries.map(([index, term, words, saved, replaced, committed]) =>
       ({index, term, text: t[words], saved, replaced, committed, rivals: []})),
-    calls: raw.calls.map(([lane, process, resource, f, args, result, call, ret, outcome, order, impossible, why, error, proof, label = '', edge = '']) => ({
+    calls: raw.calls.map(([lane, process, resource, f, args, result, call, ret, outcome, order, impossible, why, error, proof,
+      label = '', edge = '']) => ({
       lane, process, resource: t[resource], f: t[f], args: t[args], result: t[result], call,
       ret: outcome === 3 ? Infinity : Math.max(call, ret), outcome: OUTCOMES[outcome], order,
       impossible: impossible === 1, why: t[why], error: t[error], proof, label, edge, row: 0, next: Infinity,
@@ -110,11 +112,13 @@ function clientLosses(record) {
   if (!first) return [];
   const concerns = (lane) => lane < record.lanes.length && !record.lanes[lane].replica &&
     (first.lane === lane || first.where === 'clients');
-  const saysSomething = (i) => record.lanes[m.from[i]]?.node || record.lanes[m.to[i]]?.node || SAYS_SOMETHING.test(record.texts[m.label[i]]);
+  const saysSomething = (i) => record.lanes[m.from[i]]?.node || record.lanes[m.to[i]]?.node ||
+    SAYS_SOMETHING.test(record.texts[m.label[i]]);
   const lost = [];
   for (let i = 0; i < m.length; ++i) {
-    if (isDropped(m.fate[i]) && (concerns(m.from[i]) || concerns(m.to[i])) && saysSomething(i))
-      lost.push({at: m.sent[i], fate: FATES[m.fate[i]], text: laneName(record, m.from[i]) + ' to ' + laneName(record, m.to[i]) + ': ' + record.texts[m.label[i]]});
+    if (!isDropped(m.fate[i]) || !(concerns(m.from[i]) || concerns(m.to[i])) || !saysSomething(i)) continue;
+    const text = laneName(record, m.from[i]) + ' to ' + laneName(record, m.to[i]) + ': ' + record.texts[m.label[i]];
+    lost.push({at: m.sent[i], fate: FATES[m.fate[i]], text});
   }
   return lost;
 }
@@ -141,11 +145,11 @@ function sortRecord(record) {
   record.faults.sort((a, b) => a.from - b.from);
   record.clocks.sort((a, b) => a.at - b.at);
   record.callsIndex = spans(record.calls, 'call', 'ret');
-  record.calls.forEach((c, i) => { c.i = i; });
   record.log.sort((a, b) => a.at - b.at);
   record.entries.sort((a, b) => a.index - b.index || a.term - b.term);
   findRivals(record.entries);
   record.findings.sort((a, b) => a.at - b.at);
+  for (const list of [record.calls, record.roles, record.disk, record.faults, record.findings]) list.forEach((item, i) => { item.i = i; });
   // What the first finding names comes first.
   const named = (c) => record.findings.length > 0 && record.findings[0].sentence.includes(c.resource) ? 0 : 1;
   record.impossible = record.calls.filter((c) => c.impossible).sort((a, b) => named(a) - named(b) || a.ret - b.ret);
@@ -252,6 +256,9 @@ function isInSummary(record, f) {
   const [c] = record.blamed;
   return c !== undefined && (c.why === f.sentence || f.check.startsWith('linearizability of ') && f.sentence.includes(c.why));
 }
+
+// The moment at which a call is shown.
+const endOf = (c) => (c.ret < Infinity ? c.ret : c.call);
 
 function laneName(record, i) {
   return i < record.lanes.length ? record.lanes[i].name : 'world';

@@ -9,7 +9,8 @@ function storyOf(record) {
   const tell = (at, kind, text) => told.push({at, kind, text});
   for (const f of record.faults) tellFault(record, f, tell);
   if (record.calm !== null) tell(record.calm, 'end', tellCalm(record));
-  for (const spans of record.rolesOf) spans.forEach((s, i) => (record.lanes[s.lane].node ? tellNode : tellRole)(record, s, spans[i - 1], tell));
+  for (const spans of record.rolesOf)
+    spans.forEach((s, i) => (record.lanes[s.lane].node ? tellNode : tellRole)(record, s, spans[i - 1], tell));
   for (const d of record.disk) {
     if (d.what !== 'write' && d.what !== 'sync')
       tell(d.from, 'disk', diskTitle(record, d) + (d.label ? ': ' + d.label : '') + '.');
@@ -19,7 +20,8 @@ function storyOf(record) {
   for (const c of record.impossible.filter((o) => o.edge !== '')) tell(c.call, 'impossible', c.why);
   for (const kind of record.impossibleKinds) tellImpossible(record, kind, tell);
   for (const [f, ...others] of record.causes)
-    tell(f.at, 'finding', 'The check “' + f.check + '” fails' + (f.where ? ' at ' + f.where : '') + (isInSummary(record, f) ? '.' : ': ' + f.sentence) +
+    tell(f.at, 'finding', 'The check “' + f.check + '” fails' + (f.where ? ' at ' + f.where : '') +
+      (isInSummary(record, f) ? '.' : ': ' + firstLine(f.sentence)) +
       (others.length > 0 ? ' (and ' + others.length + ' more like it)' : ''));
   return told.sort((a, b) => a.at - b.at).slice(-STORY_MAX);
 }
@@ -80,13 +82,14 @@ function tellConflict(record, e, tell) {
   const at = Math.min(...times);
   const others = record.lanesReplica.filter((l) => holding(e, l.i, at) === 'other').map((l) => l.name);
   if (others.length === 0) return;
-  tell(at, 'entry', 'Entry ' + e.term + '/' + e.index + ' (' + e.text + ') is committed; another entry has that index on ' + others.join(', ') + '.');
+  tell(at, 'entry', 'Entry ' + e.term + '/' + e.index + ' (' + e.text + ') is committed; another entry has that index on ' +
+    others.join(', ') + '.');
 }
 
 // The last calls on the same resource that were complete before it: what it should have seen.
 function tellImpossible(record, [c, ...others], tell) {
-  const last = record.calls.filter((o) => o !== c.proof && o.resource === c.resource && o.outcome === 'ok' && precedes(o, c) && !o.impossible)
-    .sort((a, b) => b.ret - a.ret);
+  const last = record.calls.filter((o) => o !== c.proof && o.resource === c.resource && o.outcome === 'ok' && !o.impossible)
+    .filter((o) => precedes(o, c)).sort((a, b) => b.ret - a.ret);
   [...(c.proof ? [c.proof] : []), ...last.slice(0, 3)]
     .forEach((o) => tell(o.ret, 'call', laneName(record, o.lane) + ' is answered: ' + o.resource + ' ' + callText(o) + '.'));
   tell(c.call, 'call', laneName(record, c.lane) + ' calls ' + c.resource + ' ' + c.f + '(' + c.args + ').');

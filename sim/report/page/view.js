@@ -2,19 +2,21 @@
 // What is shown of the record right now. `changed()` draws everything once, at the next frame.
 
 const AXIS = 24;
-const REPLICA = {height: 48, stretch: 30, bar: 6, barHeight: 18, disk: 26, diskHeight: 7, calls: 37};
+const REPLICA = {height: 29, stretch: 49, bar: 3, barHeight: 15, disk: 19, diskHeight: 5, calls: 26};
 const CALL = {height: 15, gap: 2, top: 9, bottom: 6, rows: 6};
 const CLOCKS = 48;
-const EXPLANATION = 40;  // what is below the last call, beside the clocks
 const FAULT_ROW = 17;
 
 const record = readRecord($('record').textContent);
 // Names of lanes, in pixels.
-const GUTTER = clamp(Math.max(0, ...(record.isOfHistory ? record.lanes : record.lanesNode).map((l) => 18 + 8.5 * l.name.length)) | 0, 64, 180);
+const GUTTER = clamp(Math.floor(18 + 8.5 * Math.max(0, ...record.lanes.map((l) => l.name.length))), 64, 180);
 const view = {
   from: 0, to: record.duration, cursor: 0, width: 800, height: 400,
   show: Object.fromEntries([...FATES, 'disk', 'faults', 'clocks'].map((name) => [name, true])),
-  words: [], hits: [], hit: -1, matches: null, selected: null, bringNote: false, entryShift: 0, line: -1, message: -1, dismissed: new Set(),
+  selection: null,  // a thing of the run: {kind, i}, with a kind of THINGS
+  query: '', nodes: new Set(), kind: '',  // the filter of the trace
+  lines: [], matchingCalls: null, hits: [], hit: -1,  // what it leaves
+  tab: 'summary', entryShift: 0, laneToShow: -1,
 };
 record.story = storyOf(record);
 packCalls();
@@ -49,7 +51,7 @@ function zoom(factor, around) {
 
 function moveCursor(at, center) {
   view.cursor = clamp(at, 0, record.duration);
-  Object.assign(view, {entryShift: 0, line: -1, message: -1});
+  view.entryShift = 0;
   const span = view.to - view.from;
   const outside = view.cursor < view.from || view.cursor > view.to;
   if (outside || center && (view.cursor < view.from + span / 8 || view.cursor > view.to - span / 8))
@@ -84,25 +86,28 @@ function likelyCause() {
   return fault ? {at: fault.from, words: faultText(record, fault)} : null;
 }
 
+// Shows the evidence: the call that is wrong with those that it contradicts, or else the first finding.
 function showViolation() {
-  view.dismissed.clear();
   const c = record.blamed[0];
-  const at = likelyCause()?.at ?? violationTime();
+  const cause = likelyCause();
+  const at = cause?.at ?? (c ? endOf(c) : violationTime());
   const span = Math.min(record.duration, clamp(record.duration / 20, 0.2 * SECOND, 2 * SECOND));
-  const end = c && c.ret < Infinity ? Math.max(at, c.ret) : at;
-  if (c && (record.isOfHistory || c.label !== '')) showCallsAround(c);
-  else showWindow(end - span * 0.72, end + span * 0.28);
-  moveCursor(c && c.ret < Infinity ? c.ret : at);
-  view.bringNote = true;
+  const [from, to] = c ? windowAround(c) : [at, at];
+  if (c && (record.isOfHistory || c.label !== '' || to - from > span)) showWindow(from, to);
+  else showWindow(at - span * 0.72, at + span * 0.28);
+  if (c) select({kind: 'call', i: c.i});
+  else if (record.findings.length > 0) select({kind: 'finding', i: 0});
+  moveCursor(at);
 }
 
-// Shows a call with those that its anomaly names.
-function showCallsAround(c) {
+// A window with a call and those that its anomaly names.
+function windowAround(c) {
   const named = new Set([c, c.after || c]);
   for (const one of named) if (one.proof) named.add(one.proof);
   const from = Math.min(...[...named].map((o) => o.call));
-  const to = Math.max(...[...named].map((o) => (o.ret < Infinity ? o.ret : o.call)));
-  showWindow(from - (to - from) * 0.4 - 1000, to + (to - from) * 0.6 + 1000);
+  const to = Math.max(...[...named].map(endOf));
+  const margin = (to - from) * 0.15 + 1000;
+  return [from - margin, to + margin];
 }
 
 // Calls of one client that overlap get rows of their own. One that never returns gives up its row
@@ -147,8 +152,7 @@ function packFaults() {
 function layout(room) {
   countRows();
   const least = layoutWith(0);
-  const reserve = record.impossible.length > 0 ? EXPLANATION : 0;
-  const spare = (room - reserve - least.height) / Math.max(1, record.lanesWithBar.length);
+  const spare = (room - least.height) / Math.max(1, record.lanesWithBar.length);
   return spare > 0 ? layoutWith(Math.min(REPLICA.stretch, Math.floor(spare))) : least;
 }
 

@@ -159,7 +159,7 @@ class Results(SystemTest):
         browser.size(400, 800)
         self.assertLessEqual(browser.script("return document.documentElement.scrollWidth"), 400)
         browser.click("a[href$='timeline.html']")
-        self.assertIn("output that must never come", browser.text("body"))
+        self.assertIn("output that must never come", browser.text("#selection"))
         self.assertEqual(browser.complaints(), [])
 
     def test_the_budget_ends_a_campaign(self):

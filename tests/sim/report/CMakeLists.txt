@@ -15,6 +15,8 @@ atomix_compile_as(write_sample_report test)
 add_executable(write_node_report write_node_report.cpp)
 target_link_libraries(write_node_report PRIVATE atomix_testing atomix_options)
 atomix_compile_as(write_node_report test)
+add_test(NAME report.laptop COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/laptop_test.py")
+set_tests_properties(report.laptop PROPERTIES LABELS "e2e;sim" TIMEOUT 300 ENVIRONMENT "ATOMIX=$<TARGET_FILE:atomix>")
 add_test(NAME report.browser COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/browser_test.py")
 set_tests_properties(
   report.browser PROPERTIES LABELS "e2e;sim" TIMEOUT 900

@@ -74,14 +74,13 @@ class Report(unittest.TestCase):
         start, end = self.window()
         self.assertLess(end - start, 5)
         self.assertTrue(start < 32.31 < end)
-        self.assertTrue(b.shown(".explanation"))
-        self.assertIn("Impossible: c3 r1 get()", b.text(".explanation"))
-        self.assertIn("c3 got get() → 337 after set(342) was acknowledged.", b.text(".explanation"))
-        self.assertEqual([b.text(part).count("which nobody set again") for part in ("#summary", "#explanations", "#story")], [1, 0, 0])
-        b.click(".explanation button")
-        self.assertEqual(b.script("return document.querySelectorAll('.explanation').length"), 0)
+        self.assertIn("Impossible: c3 r1 get()", b.text("#selection"))
+        self.assertIn("c3 got get() → 337 after set(342) was acknowledged.", b.text("#selection"))
+        b.script("select(null)")
+        b.frame()
+        self.assertNotIn("Impossible", b.text("#selection"))
         b.click("#violation")
-        self.assertTrue(b.shown(".explanation"))
+        self.assertIn("Impossible", b.text("#selection"))
 
     def test_a_violation_at_the_end_is_shown_at_a_call_with_an_unknown_outcome(self):
         called = self.browser.script("""
@@ -99,7 +98,9 @@ class Report(unittest.TestCase):
         for word in ("leader", "follow", "term", "committed up to", "r1 set"):
             self.assertIn(word, table)
         self.assertEqual(b.script("return document.querySelectorAll('#state td.role.leader').length"), 2)
+        b.click("#tab-trace")
         self.assertIn("r1 get gives", b.text("#trace"))
+        b.click("#tab-story")
         self.assertIn("Fault isolated-leader: n1 reaches no other replica", b.text("#story"))
         b.click("#entries-conflict")
         self.assertGreaterEqual(b.script("return document.querySelectorAll('#state td.other').length"), 1)
@@ -134,7 +135,7 @@ class Report(unittest.TestCase):
         b.type("#search", KEYS["enter"])
         self.assertAlmostEqual(self.cursor(), 32.31, places=2)
         self.assertRegex(b.text("#hits"), r"^\d+ of \d+$")
-        self.assertTrue(b.script("return view.selected.impossible"))
+        self.assertTrue(b.script("return record.calls[view.selection.i].impossible"))
         b.type("#search", KEYS["escape"])
         self.assertEqual(b.text("#hits"), "")
 
@@ -142,8 +143,8 @@ class Report(unittest.TestCase):
         b = self.browser
         b.type("#search", "n3 vote-reply")
         self.assertIn("match", b.text("#trace-note"))
-        lines = b.text("#trace").splitlines()
-        self.assertTrue(lines and all("vote-reply" in line for line in lines if "term=" in line))
+        lines = b.script("return [...$('trace-rows').children].map((row) => row.textContent)")
+        self.assertTrue(lines and all("vote-reply" in line and "n3" in line for line in lines))
         b.type("#search", "nothing like that")
         self.assertEqual(b.text("#hits"), "no hits")
         self.assertIn("No line", b.text("#trace"))
@@ -151,16 +152,17 @@ class Report(unittest.TestCase):
     def test_search_finds_messages(self):
         b = self.browser
         b.type("#search", "append-reply n4")
-        self.assertTrue(b.script("return view.hits.some((h) => h.message !== undefined)"))
+        self.assertTrue(b.script("return view.hits.some((h) => h.kind === 'message')"))
 
     def test_the_line_of_the_trace_that_is_clicked_is_marked(self):
         b = self.browser
+        b.click("#tab-trace")
         chosen = b.script(
-            "const lines = [...document.querySelectorAll('#trace button')];"
-            "const one = lines.find((l, i) => lines[i + 1] && lines[i + 1].dataset.at === l.dataset.at);"
-            "one.click(); return one.dataset.line")
+            "const i = record.log.findIndex((l, k) => l.at === record.log[k + 1].at); moveCursor(record.log[i].at); return i")
         b.frame()
-        self.assertEqual(b.script("return document.querySelector('#trace .now').dataset.line"), chosen)
+        b.click(f"#trace [data-i='{chosen}']")
+        self.assertEqual(b.script("return Number(document.querySelector('#trace .now').dataset.i)"), chosen)
+        self.assertIn(b.script("return record.texts[record.log[arguments[0]].words]", chosen), b.text("#selection"))
 
     def test_toggles_hide_arrows(self):
         b = self.browser
@@ -238,6 +240,7 @@ class Report(unittest.TestCase):
 
     def test_story_and_order_lead_to_places(self):
         b = self.browser
+        b.click("#tab-story")
         b.click("#story .leader button")
         self.assertLess(self.cursor(), 1)
         b.click("#violation")
@@ -245,14 +248,14 @@ class Report(unittest.TestCase):
         self.assertIn("fits nowhere", b.text("#order"))
         self.assertEqual(b.script("return document.getElementById('resource').value"), "r1")
         b.click("#order tr:first-child")
-        self.assertTrue(b.script("return view.selected.order > 0"))
+        self.assertTrue(b.script("return record.calls[view.selection.i].order > 0"))
 
     def test_help_and_about(self):
         b = self.browser
         self.assertFalse(b.shown("#help"))
-        b.click("#help-button")
+        b.click("#tab-help")
         self.assertIn("still open when the run ended", b.text("#help"))
-        b.click("#about-button")
+        b.click("#tab-about")
         self.assertFalse(b.shown("#help"))
         self.assertIn("9f3c51d207abe864", b.text("#about"))
         self.assertIn("isolated-leader", b.text("#plan"))
@@ -293,10 +296,10 @@ class Report(unittest.TestCase):
         b.open(self.valid_url)
         b.frame()
         self.assertIn("Valid", b.text("#verdict"))
-        self.assertIn("Every check passed", b.text("#findings"))
+        self.assertIn("Every check passed", b.text("#headline"))
         self.assertEqual(self.window(), [0, 60])
         self.assertFalse(b.shown("#violation"))
-        self.assertEqual(b.script("return document.querySelectorAll('.explanation').length"), 0)
+        self.assertEqual(b.script("return view.selection"), None)
 
     def test_screenshots(self):
         folder = os.environ.get("ATOMIX_SCREENSHOTS")
@@ -352,7 +355,7 @@ class RealRun(unittest.TestCase):
 
     def test_a_stranger_is_told_what_went_wrong(self):
         b = self.show(self.bad, "real-bug.png")
-        self.assertRegex(b.text("#findings .sentence"), r"^[A-Z].*\.$")
+        self.assertRegex(b.text("#headline"), r"^[A-Z].*\.$")
         self.assertIn("a command that is sent again is applied again", b.text("#planted"))
         self.assertIn("--bug retry-applied-twice", b.script("return document.getElementById('command').value"))
         self.assertGreater(b.script("return record.impossible.length"), 0)
@@ -361,11 +364,7 @@ class RealRun(unittest.TestCase):
     def test_it_opens_at_the_impossible_call_with_its_explanation_in_sight(self):
         b = self.show(self.bad, "real-bug.png")
         self.assertTrue(b.script("const c = record.impossible[0]; return view.from <= c.ret && c.ret <= view.to"))
-        inside = ("const n = document.querySelector('.explanation').getBoundingClientRect(),"
-                  " s = document.getElementById('stage').getBoundingClientRect();"
-                  " return n.top >= s.top - 1 && n.bottom <= s.bottom + 1")
-        self.assertTrue(b.script(inside))
-        self.assertIn("Impossible:", b.text(".explanation"))
+        self.assertIn("Impossible:", b.text("#selection"))
 
     def test_clues_lead_to_faults_and_back(self):
         b = self.show(self.bad, "real-bug.png")
@@ -425,15 +424,15 @@ class OwnNodes(unittest.TestCase):
     def test_it_opens_at_the_impossible_call(self):
         b = self.show(self.lost)
         self.assertTrue(b.script("return view.cursor === record.findings[0].at && view.cursor === record.impossible[0].ret"))
-        self.assertRegex(b.text(".explanation"), r"Impossible: user\d key/. read\(\) → 0")
-        self.assertIn("no order of the calls explains", b.text("#findings .sentence"))
+        self.assertRegex(b.text("#selection"), r"Impossible: user\d key/. read\(\) → 0")
+        self.assertIn("no order of the calls explains", b.text("#headline"))
         self.assertIn("server1: primary", b.text("#tags-then"))
 
     def test_it_opens_at_a_failed_claim(self):
         b = self.show(self.claim)
         self.assertTrue(b.script("return view.cursor === record.findings[0].at"))
-        self.assertIn("the <u>audit</u> passes", b.text("#findings .sentence"))
-        self.assertIn("auditor1: the <u>audit</u> passes", b.text("#explanations"))
+        self.assertIn("the <u>audit</u> passes", b.text("#headline"))
+        self.assertIn("auditor1: the <u>audit</u> passes", b.text("#selection"))
 
     def test_nodes_have_lanes_with_tags_lines_and_messages(self):
         b = self.show(self.lost)
@@ -441,6 +440,7 @@ class OwnNodes(unittest.TestCase):
         self.assertEqual(b.script("return record.rolesOf[0].filter((s) => s.to - s.from > 1e7).map(nodeText).slice(0, 3)"),
                          ["primary", "down", "primary"])
         self.assertIn("server1 primary", b.text("#nodes"))
+        b.click("#tab-story")
         self.assertIn("server1 is now tagged primary", b.text("#story"))
         labels = b.script("return [...record.messages.label].map((l) => record.texts[l])")
         self.assertTrue(any(l.startswith("<i>says</i> ") for l in labels))
@@ -473,8 +473,8 @@ class OwnNodes(unittest.TestCase):
 
     def test_counters_of_zero_are_left_out(self):
         b = self.show(self.lost)
-        self.assertIn("arrived", b.text("#toggles"))
-        self.assertNotIn("corrupted", b.text("#toggles"))
+        self.assertIn("arrived", b.text("#picture .bar"))
+        self.assertNotIn("corrupted", b.text("#picture .bar"))
         self.assertNotRegex(b.text("#figures"), r"(?m)^0 ")
 
     def test_nothing_speaks_of_a_cluster(self):
@@ -523,7 +523,7 @@ class AnyHistory(unittest.TestCase):
     def test_a_failing_call_is_marked_and_text_stays_text(self):
         markup = '"</script><img src=x>"'
         b = self.show("register", [(0, "invoke", "write", 1), (0, "ok", "write", 1), (1, "invoke", "read", "nil"), (1, "ok", "read", markup)], 1)
-        self.assertIn(markup, b.text(".explanation"))
+        self.assertIn(markup, b.text("#selection"))
         self.assertEqual(b.script("return [record.impossible.length, document.images.length]"), [1, 0])
 
     def test_latency_and_rate_are_plotted_with_the_faults(self):
@@ -533,6 +533,7 @@ class AnyHistory(unittest.TestCase):
                       + [(":nemesis", "info", "stop-partition", "nil")] + write * 4 + read, 0)
         self.assertEqual(b.script("return record.faults.map((f) => [f.kind, f.from / 1e8, f.to / 1e8])"), [["partition", 10, 22]])
         self.assertEqual(b.script("return record.load.reduce((sum, slice) => sum + slice.ended[0], 0)"), 15)
+        b.click("#tab-load")
         pictures = "return [$('latency').toDataURL(), $('rate').toDataURL()]"
         drawn = b.script(pictures)
         for part in ("faults", "load"):

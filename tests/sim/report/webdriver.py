@@ -130,11 +130,11 @@ class Browser:
         self.actions({"type": "wheel", "id": "wheel", "actions": [
             {"type": "scroll", "x": x, "y": y, "deltaX": 0, "deltaY": delta, "origin": origin}]})
 
-    def drag(self, css, x, y, by):
+    def drag(self, css, x, y, by, down=0):
         origin = {ELEMENT: self.element(css)}
         self.actions({"type": "pointer", "id": "mouse", "actions": [
             {"type": "pointerMove", "x": x, "y": y, "origin": origin}, {"type": "pointerDown", "button": 0},
-            {"type": "pointerMove", "x": x + by, "y": y, "origin": origin, "duration": 50},
+            {"type": "pointerMove", "x": x + by, "y": y + down, "origin": origin, "duration": 50},
             {"type": "pointerUp", "button": 0}]})
 
     def hover(self, css, x, y):
