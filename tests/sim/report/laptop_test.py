@@ -105,7 +105,8 @@ class Laptop(unittest.TestCase):
 
     def test_its_command_repeats_the_failure_from_another_directory(self):
         command = self.browser.script("return $('command').value")
-        done = subprocess.run(command, shell=True, cwd="/", capture_output=True, text=True, timeout=100)
+        variables = {**os.environ, "PATH": f"{os.path.dirname(PROGRAM)}:{os.environ['PATH']}"}
+        done = subprocess.run(command, shell=True, cwd="/", env=variables, capture_output=True, text=True, timeout=100)
         self.assertIn(self.loss[0], done.stdout, done.stderr)
 
 
