@@ -18,7 +18,7 @@ add_test(NAME style.output_types COMMAND mypy --strict --allow-untyped-calls --f
                                          output/session.py output/transcript.py cluster.py
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/tests/tools")
 add_test(NAME style.client_types COMMAND mypy --strict --namespace-packages --explicit-package-bases --cache-dir "${PROJECT_BINARY_DIR}/mypy-clients"
-                                         systems/etcd systems/postgres systems/redis
+                                         systems/etcd systems/postgres systems/rabbitmq systems/redis systems/valkey
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/examples")
 # Apart, because its modules have the names of others.
 add_test(NAME style.platform_types COMMAND mypy --strict --cache-dir "${PROJECT_BINARY_DIR}/mypy-platforms" tools/dev/platforms tests/tools/cluster.py

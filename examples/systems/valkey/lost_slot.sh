@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# Loses a slot of Valkey on a real kernel, in a network namespace of its own. It needs root and nft. See ../findings.md.
-# Usage: lost_slot.sh DIRECTORY, where bin/valkey-server is. Exits with 1 if the key is lost.
-[ "${2:-}" = inside ] || exec unshare --net timeout 120 bash "$0" "${1:?the directory of Valkey}" inside
+# Loses data of Valkey on a real kernel, in a network namespace of its own. It needs root and nft. See ../findings.md.
+# Usage: lost_slot.sh DIRECTORY [deleted|rolled-back], where DIRECTORY has bin/valkey-server. Exits with 1 if the write is lost.
+[ "${3:-}" = inside ] || exec unshare --net timeout 120 bash "$0" "${1:?the directory of Valkey}" "${2:-deleted}" inside
 PATH=$1/bin:$PATH
 data=$(mktemp -d)
 trap 'kill $(jobs -p); wait; rm -rf "$data"' EXIT
@@ -19,29 +19,56 @@ move() {
   done
 }
 
-for node in 1 2 3; do
-  mkdir "$data/$node"
-  valkey-server --dir "$data/$node" --bind 127.0.0.$node --bind-source-addr 127.0.0.$node --protected-mode no \
-    --cluster-enabled yes --appendonly yes --appendfsync always >"$data/$node.log" &
-done
+# cut_bus NODE: it hears nothing on the cluster bus. Migrations use the port of clients.
+cut_bus() {
+  nft 'add table t; add chain t c { type filter hook input priority 0; }' || exit 2
+  for end in saddr daddr; do
+    for port in sport dport; do nft "add rule t c ip $end 127.0.0.$1 tcp $port 16379 drop"; done
+  done
+}
+
+start() {
+  mkdir -p "$data/$1"
+  valkey-server --dir "$data/$1" --bind "127.0.0.$1" --bind-source-addr "127.0.0.$1" --protected-mode no \
+    --cluster-enabled yes --appendonly yes --appendfsync always >>"$data/$1.log" &
+  servers[$1]=$!
+}
+
+for node in 1 2 3; do start $node; done
 sleep 3
 valkey-cli --cluster create 127.0.0.{1,2,3}:6379 --cluster-yes >/dev/null
 sleep 4
-[ "$(on 3 set k1 precious)" = OK ] || exit 2  # its slot is 12706
-move 1 2 100
-sleep 2
 
-# Node 2 hears nothing on the cluster bus. Meanwhile node 3 gets a higher epoch, and moves the slot to node 2.
-nft 'add table t; add chain t c { type filter hook input priority 0; }' || exit 2
-for end in saddr daddr; do
-  for port in sport dport; do nft "add rule t c ip $end 127.0.0.2 tcp $port 16379 drop"; done
-done
-move 1 3 200
-move 3 2 12706
+# The slot of k1 is 12706, on node 3. That of k2 is 449, on node 1.
+case $2 in
+  deleted)  # Node 3 gets a higher epoch than node 2 knows of, and moves the slot to node 2.
+    key=k1
+    [ "$(on 3 set $key precious)" = OK ] || exit 2
+    move 1 2 100
+    sleep 2
+    cut_bus 2
+    move 1 3 200
+    move 3 2 12706
+    ;;
+  rolled-back)  # Node 1 crashes before it learns that the slot has moved. Another migration gives it the highest epoch.
+    key=k2
+    [ "$(on 1 set $key old)" = OK ] || exit 2
+    cut_bus 1
+    move 1 3 449
+    [ "$(on 3 set $key precious)" = OK ] || exit 2
+    kill -KILL "${servers[1]}"
+    wait "${servers[1]}" 2>/dev/null
+    start 1
+    sleep 3
+    move 3 1 12706
+    ;;
+  *) echo "there is no case $2: choose deleted or rolled-back" >&2 && exit 2 ;;
+esac
 nft delete table t
 sleep 25
 
-grep -h 'dirty slot 12706' "$data"/?.log
-keys=$(($(on 1 dbsize) + $(on 2 dbsize) + $(on 3 dbsize)))
-echo "keys on all nodes: $keys"
-[ "$keys" != 0 ]
+grep -h 'dirty slot' "$data"/?.log
+echo "keys on all nodes: $(($(on 1 dbsize) + $(on 2 dbsize) + $(on 3 dbsize)))"
+values=$(for node in 1 2 3; do on $node get $key; done)
+echo "the nodes answer: $values"
+[[ $values = *precious* ]]
