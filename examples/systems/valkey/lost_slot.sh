@@ -69,6 +69,6 @@ sleep 25
 
 grep -h 'dirty slot' "$data"/?.log
 echo "keys on all nodes: $(($(on 1 dbsize) + $(on 2 dbsize) + $(on 3 dbsize)))"
-values=$(for node in 1 2 3; do on $node get $key; done)
+values=$(for node in 1 2 3; do on "$node" get "$key"; done)
 echo "the nodes answer: $values"
 [[ $values = *precious* ]]
