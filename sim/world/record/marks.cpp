@@ -39,11 +39,17 @@ void mark_anomaly(
     blamed.proof = numbers[named[1].number];
 }
 
-bool is_acknowledged_transaction(const call_bar& call) {
-  return call.is_ok() && call.op.f == "txn" && call.op.result.items() != nullptr;
+// A step is a list of the operation, the key and the value.
+bool is_step(const checker::value& step) {
+  return step.items() != nullptr && step.items()->size() == 3;
 }
 
-// A step is a list of the operation, the key and the value.
+bool is_acknowledged_transaction(const call_bar& call) {
+  const std::vector<checker::value>* const steps = call.op.result.items();
+  return call.is_ok() && call.op.f == "txn" && steps != nullptr
+         && std::ranges::all_of(*steps, is_step);
+}
+
 bool writes_what_is_lost(const call_bar& call, const checker::value& read_step) {
   const std::vector<checker::value>& read = *read_step.items();
   return is_acknowledged_transaction(call)
