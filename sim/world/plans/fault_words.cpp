@@ -117,7 +117,7 @@ told_fault words_of_links(const fault& f, const host_pairs& worse, const link_qu
   } else if (quality.lost_ppm != 0 && f.kind != fault_kind::slow_link) {
     told.words = share(quality.lost_ppm, "lost");
   } else {
-    const double delay_ms = static_cast<double>(quality.base / microsecond) / 1'000;
+    const double delay_ms = static_cast<double>(quality.base) / static_cast<double>(millisecond);
     told.words = absl::StrCat("sends and receives ", delay_ms, " ms late");
   }
   return told;
